@@ -1,8 +1,8 @@
 //! The fault coverage of each built-in system.
 //!
-//! A family is modelled only if the daemon's code uses the mechanism: it waits for its disk, handles
-//! a failed write, spends CPU time on requests, reads the wall clock, or is resolved by name when
-//! upstream resolves it. When in doubt, declare it not modelled.
+//! A family is modelled only if the daemon's code uses the mechanism: it waits for its disk,
+//! handles a failed write, spends CPU time on requests, reads the wall clock, or is resolved by
+//! name when upstream resolves it. When in doubt, declare it not modelled.
 
 use hadr_faults::{Fault, Kind};
 use hadr_scenario::Scenario;
@@ -13,7 +13,7 @@ use super::Family::{
     Clock, Crash, Dns, FullDisk, Load, LostFiles, Network, Operator, Pause, SlowDisk,
 };
 use super::{Condition, Coverage, Declaration, Exception, Family};
-use crate::simplifications::{is_failure, majority};
+use crate::simplifications::{Plan, is_failure, majority};
 
 /// The engine applies these to every process, and every protocol has timeouts and a restart path.
 const BASIC: (&[Family], Coverage) = (&[Crash, Pause, Network, Operator], Modelled);
@@ -33,6 +33,11 @@ const UNHEALTHY_NODE: &str = "above 90 %, a real node becomes unhealthy and lose
 const DISK_PRESSURE: &str = "above 90 %, a real kubelet evicts pods and admits none";
 const FLOOD_STAGE: &str = "real nodes move shards away above 90 %, and reject writes above 95 %";
 
+const BUFFERED: Coverage =
+    NotModelled("real writes block even without fsync, once the kernel stops buffering them");
+
+const UNSYNCED: Condition =
+    Condition { text: "unless it syncs every write", holds: |plan, _, it| !syncs_writes(plan, it) };
 const RESTARTS: Condition = Condition {
     text: "if it restarts",
     holds: |plan, fault, process| plan.restarts(fault, process),
@@ -65,6 +70,21 @@ const CORRUPTED: Condition = Condition {
     text: "if corrupted",
     holds: |_, fault, _| matches!(fault.kind, Kind::DiskCorrupt { .. }),
 };
+
+/// The engine delays only reads and syncs, so other writes never wait for a disk.
+fn syncs_writes(plan: &Plan<'_>, daemon: &ProcessSpec) -> bool {
+    let config = plan.scenario.settings.config_of(daemon);
+    let is = |key, value| config.written(key).is_some_and(|it| it.eq_ignore_ascii_case(value));
+    match daemon.built_by.as_str() {
+        "kudu-master" | "kudu-tserver" => {
+            plan.setting(daemon, hadr_kudu::keys::LOG_FORCE_FSYNC_ALL)
+        }
+        "zookeeper" => !is("forceSync", "no"),
+        "elasticsearch" => !is("index.translog.durability", "async"),
+        "redis" => is("appendonly", "yes") && is("appendfsync", "always"),
+        _ => false,
+    }
+}
 
 const fn except(
     roles: &'static [&'static str],
@@ -102,13 +122,17 @@ pub(super) const SYSTEMS: &[Declaration] = &[
             (&[Load], NO_CPU),
             (&[Clock], MONOTONIC),
         ],
-        exceptions: &[except(&["zk-admin"], &[Load], LIGHT)],
+        exceptions: &[
+            except(&["zk-admin"], &[Load], LIGHT),
+            except(&["zookeeper"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+        ],
     },
     Declaration {
         system: "hdfs",
         defaults: &[BASIC, (DISK, Modelled), (&[Dns, Load, Clock], Modelled)],
         exceptions: &[
             except(&["namenode", "router"], &[Dns], RESOLVED_AGAIN).only(NEW_CLIENTS),
+            except(&["datanode"], &[SlowDisk], BUFFERED),
             except(&["datanode", "router", "filer"], &[Load], NO_CPU),
             except(
                 &["zkfc", "sshd", "haadmin", "router", "namenode-name", "snapshot-policy"],
@@ -204,6 +228,13 @@ pub(super) const SYSTEMS: &[Declaration] = &[
                 NotModelled("a real replica can fail to start; the model only shortens its log"),
             )
             .only(CORRUPTED),
+            except(&["kudu-master", "kudu-tserver"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+            except(
+                &["kudu-master", "kudu-tserver"],
+                &[FullDisk],
+                NotModelled("a real server exits when it cannot append to its log"),
+            )
+            .only(UNSYNCED),
             except(&["kudu-backup"], &[Clock], SCHEDULED),
             except(&["kudu-master-name"], &[Clock], MONOTONIC),
         ],
@@ -426,7 +457,7 @@ pub(super) const SYSTEMS: &[Declaration] = &[
             (&[Load], NO_CPU),
             (&[Clock], MONOTONIC),
         ],
-        exceptions: &[],
+        exceptions: &[except(&["elasticsearch"], &[SlowDisk], BUFFERED).only(UNSYNCED)],
     },
     Declaration {
         system: "cache-journal",
@@ -439,7 +470,16 @@ pub(super) const SYSTEMS: &[Declaration] = &[
                 NotModelled("real Redis timers use the wall clock, and a jump suspends Sentinel"),
             ),
         ],
-        exceptions: &[except(&["redis-sentinel"], &[Load], LIGHT)],
+        exceptions: &[
+            except(&["redis-sentinel"], &[Load], LIGHT),
+            except(
+                &["redis"],
+                &[FullDisk],
+                NotModelled("a real server rejects writes after a failed save"),
+            )
+            .only(UNSYNCED),
+            except(&["redis"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+        ],
     },
     Declaration {
         system: "pbft",

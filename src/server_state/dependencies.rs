@@ -3,7 +3,7 @@
 //! A dependency is named only where the service needs it in its present state. For example, HDFS
 //! needs ZooKeeper only while no NameNode is active.
 
-use hadr_core::history::Role;
+use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
 use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};
 use hadr_status::{Outlook, Report, Shortfall, Store, View, Wait};
@@ -45,7 +45,7 @@ pub(super) fn waits(
         "yarn-submit" => yarn(view, client),
         "yarn-job" => yarn(view, client).and_then(|()| servers("nodemanager").any()),
         "kerberos-login" => servers("kdc").any(),
-        "kerberos-admin" => primary_kdc(&servers("kdc")),
+        "kerberos-admin" => primary_kdc(view, &servers("kdc")),
         "kafka-produce" if !needs_master => servers(BROKER).any(),
         "kafka-produce" | "kafka-admin" => kafka(view, client),
         "etcd-read" | "etcd-write" => raft(view, client, "etcd"),
@@ -98,6 +98,23 @@ pub(super) fn zookeeper(view: &dyn View, user: &Placed) -> Check {
         servers.disks()?;
     }
     servers.leader(Role::Leader).map(drop)
+}
+
+/// Fails if an elector has been disconnected since before ZooKeeper lost its data. A server refuses
+/// a client that has seen a later zxid, so the elector never learns that its session is gone.
+pub(super) fn reconnection(view: &dyn View, elector: &Placed, lost: &str, ends: &[&str]) -> Check {
+    let lost_at = view.last_event(elector.process, EventName::named(lost));
+    let leader = Servers::of(view, elector, "zookeeper").holder(Role::Leader);
+    let is_behind = leader.is_some_and(|Placed { process, .. }| {
+        view.is_erased(*process) && lost_at < Some(view.world().started_at(*process))
+    });
+    if is_behind && is_latest(view, elector, lost, ends) {
+        return needs_repair(format!(
+            "{} to rejoin the election (it has been disconnected since ZooKeeper lost its data)",
+            elector.name
+        ));
+    }
+    Ok(())
 }
 
 pub(super) fn raft(view: &dyn View, user: &Placed, role: &'static str) -> Check {
@@ -267,6 +284,7 @@ fn yarn(view: &dyn View, client: &Placed) -> Check {
                 return needs_repair("an operator's failover (YARN's automatic failover is off)");
             }
             zookeeper(view, manager)?;
+            reconnection(view, manager, "rm/neutral", &["rm/won"])?;
             if is_latest(view, manager, "rm/promotion-failed", &["rm/active"]) {
                 return may_end(format!(
                     "{} to become active (its last attempt failed)",
@@ -279,9 +297,12 @@ fn yarn(view: &dyn View, client: &Placed) -> Check {
     managers.leader(Role::Active).map(drop)
 }
 
-fn primary_kdc(kdcs: &Servers<'_>) -> Check {
+fn primary_kdc(view: &dyn View, kdcs: &Servers<'_>) -> Check {
     kdcs.any()?;
-    kdcs.leader(Role::Active).map(drop).or_else(|wait| needs_repair(wait.what))
+    let primary = kdcs.leader(Role::Active);
+    primary
+        .and_then(|kdc| kdc.map_or(Ok(()), |kdc| disk(view, kdc)))
+        .or_else(|wait| needs_repair(wait.what))
 }
 
 fn kafka(view: &dyn View, client: &Placed) -> Check {
@@ -293,6 +314,7 @@ fn kafka(view: &dyn View, client: &Placed) -> Check {
             return controller.map_or(may_end("the election of a Kafka controller"), |_| Ok(()));
         }
         voters.quorum()?;
+        voters.disks()?;
         voters.leader(Role::Active).map(drop)
     })
 }
@@ -322,12 +344,13 @@ fn elasticsearch(view: &dyn View, client: &Placed) -> Check {
     Servers::of(view, client, ELASTICSEARCH).through(|node| {
         let mut nodes = Servers::of(view, node, ELASTICSEARCH);
         if nodes.holder(Role::Active).is_some() {
-            return Ok(());
+            return nodes.every_disk();
         }
         for report in view.reports(node.process) {
             if let Report::Voters(voters) = report {
                 nodes.all.retain(|one| voters.contains(&one.process.0));
                 nodes.quorum()?;
+                nodes.disks()?;
             }
         }
         may_end("the election of an Elasticsearch master")

@@ -6,7 +6,7 @@ use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::CLIENT_USES_ROUTERS;
 use hadr_status::{Report, View};
 
-use super::dependencies::{raft, zookeeper};
+use super::dependencies::{raft, reconnection, zookeeper};
 use super::servers::{
     Check, Servers, authentication, disk, is_latest, may_end, needs_repair, started,
 };
@@ -92,6 +92,8 @@ fn failover(view: &dyn View, namenodes: &Servers<'_>) -> Check {
     }
     controllers.through(|zkfc| {
         let name = &zkfc.name;
+        let rejoined = ["elector/won", "elector/quit", "zkfc/demoted"];
+        reconnection(view, zkfc, "elector/neutral", &rejoined)?;
         if is_latest(view, zkfc, "zkfc/fence-failed", &["zkfc/fenced", "zkfc/promoted"]) {
             return needs_repair(format!(
                 "the fencing of the old active NameNode (every method of {name} failed)"

@@ -26,7 +26,10 @@ impl Inspector for Builtin {
         shortfalls: &[(Store, Shortfall)],
     ) -> Vec<Wait> {
         let mut waits = dependencies::site_failover(view, client);
-        waits.extend(shortfalls.iter().filter_map(|(store, found)| stores::wait(store, *found)));
+        for (store, found) in shortfalls {
+            waits.extend(stores::wait(store, *found));
+            waits.extend(stores::stalled_datanodes(view, store));
+        }
         waits.extend(dependencies::waits(view, client, shortfalls));
         waits
     }

@@ -101,7 +101,15 @@ impl<'a> Servers<'a> {
     /// Fails if stalled or full disks leave no majority that can write.
     pub(super) fn disks(&self) -> Check {
         let disks = || self.running().map(|server| disk(self.view, server));
-        if self.all.len() / 2 < disks().flatten().count() { Ok(()) } else { disks().collect() }
+        if self.all.len() / 2 < disks().flatten().count() {
+            return Ok(());
+        }
+        disks().collect::<Check>().or_else(|wait| needs_repair(wait.what))
+    }
+
+    /// Fails if any reachable server's disk is stalled or full.
+    pub(super) fn every_disk(&self) -> Check {
+        self.reachable().try_for_each(|server| disk(self.view, server))
     }
 
     /// Fails unless some server reaches a majority of them.
@@ -155,19 +163,20 @@ impl<'a> Servers<'a> {
     pub(super) fn absences(&self) -> String {
         let absent =
             self.all.iter().filter(|one| !self.view.reaches(self.user.process, one.process));
-        let mut absent =
-            absent.map(|Placed { name, process, .. }| match self.view.state(*process) {
-                ProcessState::Running => format!("{name} is cut off"),
-                ProcessState::Paused => format!("{name} is paused"),
-                ProcessState::Exited(reason) => format!("{name} exited: {reason}"),
-                ProcessState::Down => format!("{name} is down"),
-            });
-        let mut named = Vec::from_iter(absent.by_ref().take(NAMED_MAX));
-        named.extend(
-            Some(absent.count()).filter(|more| 0 < *more).map(|more| format!("{more} more")),
-        );
-        named.join("; ")
+        let absent = absent.map(|Placed { name, process, .. }| match self.view.state(*process) {
+            ProcessState::Running => format!("{name} is cut off"),
+            ProcessState::Paused => format!("{name} is paused"),
+            ProcessState::Exited(reason) => format!("{name} exited: {reason}"),
+            ProcessState::Down => format!("{name} is down"),
+        });
+        abridged(absent, "; ")
     }
+}
+
+pub(super) fn abridged(mut items: impl Iterator<Item = String>, separator: &str) -> String {
+    let mut named = Vec::from_iter(items.by_ref().take(NAMED_MAX));
+    named.extend(Some(items.count()).filter(|more| 0 < *more).map(|more| format!("{more} more")));
+    named.join(separator)
 }
 
 /// Whether the process has recorded `event`, and none of `ends` since.
@@ -176,14 +185,25 @@ pub(super) fn is_latest(view: &dyn View, process: &Placed, event: &str, ends: &[
     at(event).is_some() && ends.iter().all(|end| at(end) < at(event))
 }
 
+/// Time does not repair a disk, but a peer with a working one may take over.
 pub(super) fn disk(view: &dyn View, server: &Placed) -> Check {
-    if view.is_disk_stalled(server.process) {
-        return may_end(format!("the stalled disk of {}", server.name));
+    let Some(what) = disk_fault(view, server) else { return Ok(()) };
+    let can_take_over = |peer: &Placed| {
+        (&peer.role, &peer.group) == (&server.role, &server.group)
+            && view.state(peer.process) == ProcessState::Running
+            && disk_fault(view, peer).is_none()
+    };
+    if view.population().all().iter().any(can_take_over) {
+        return Err(Wait::new(Outlook::NeedsRepairOrFailover, what));
     }
-    if view.is_disk_full(server.process) {
-        return may_end(format!("space on the full disk of {}", server.name));
+    needs_repair(what)
+}
+
+fn disk_fault(view: &dyn View, Placed { name, process, .. }: &Placed) -> Option<String> {
+    if view.is_disk_stalled(*process) {
+        return Some(format!("the stalled disk of {name}"));
     }
-    Ok(())
+    view.is_disk_full(*process).then(|| format!("space on the full disk of {name}"))
 }
 
 pub(super) fn started(view: &dyn View, server: &Placed) -> Check {

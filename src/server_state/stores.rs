@@ -4,7 +4,7 @@ use hadr_core::model::Placed;
 use hadr_kafka::client_keys::{ACKS, Acks};
 use hadr_status::{Access, Outlook, Probe, ShardProbe, Shortfall, Store, View, Wait};
 
-use super::servers::Servers;
+use super::servers::{Servers, abridged};
 use super::service_of;
 
 pub(super) const BROKER: &str = "kafka-broker";
@@ -70,6 +70,16 @@ pub(super) fn probe(view: &dyn View, store: &Store) -> Option<Box<dyn Probe>> {
     let servers = view.population().of_group(store.role, group).map(|server| server.process);
     let probe = ShardProbe::new(servers.collect(), store.access);
     Some(Box::new(if store.role == ELASTICSEARCH { probe.forwarding() } else { probe }))
+}
+
+/// Explains why blocks are unavailable on DataNodes that are running.
+pub(super) fn stalled_datanodes(view: &dyn View, store: &Store) -> Option<Wait> {
+    let stalled = view.population().of_role(DATANODE).filter(|one| {
+        (one.group.is_none() || one.group == store.group) && view.is_disk_stalled(one.process)
+    });
+    let names = abridged(stalled.map(|one| one.name.clone()), ", ");
+    (store.role == DATANODE && !names.is_empty())
+        .then(|| Wait::new(Outlook::NeedsRepair, format!("stalled DataNode disks ({names})")))
 }
 
 /// Returns `None` if no server is left to count the shards.

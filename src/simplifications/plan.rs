@@ -32,7 +32,7 @@ impl<'a> Plan<'a> {
         self.all(role).next().is_some()
     }
 
-    pub(super) fn setting<T: Value>(&self, process: &ProcessSpec, key: &KeySpec<T>) -> T::Out {
+    pub(crate) fn setting<T: Value>(&self, process: &ProcessSpec, key: &KeySpec<T>) -> T::Out {
         let group = process.group.as_deref().unwrap_or(hadr_scenario::model::DEFAULT_GROUP);
         self.scenario.settings.config_of(process).scoped(Some(group), Some(&process.name)).get(key)
     }

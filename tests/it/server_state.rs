@@ -44,7 +44,7 @@ fn blocks_without_a_reachable_replica_are_a_partial_outage() {
         let config = format!("config.hdfs.dfs.replication = {replication}");
         run(&scenario("namenode = 1, datanode = 5", "hdfs-write", faults, &config))
     };
-    for kind in ["kill", "pause", "power-loss", "network-partition", "disk-wipe"] {
+    for kind in ["kill", "pause", "power-loss", "network-partition", "disk-wipe", "disk-stall"] {
         let result = with(1, &forever(kind, "dn1"));
         let waits = &result["services"]["hdfs-write"]["waiting_for"];
         assert_eq!(waits[0], "a reachable replica of about 2000 of 10000 HDFS blocks", "{kind}");
@@ -60,6 +60,58 @@ fn blocks_without_a_reachable_replica_are_a_partial_outage() {
     let healed = with(1, "{ kind = 'kill', target = 'dn1', at = '5s', for = '40s' }");
     assert_eq!(healed["services"]["hdfs-write"]["service_rto_s"].as_f64(), Some(40.0));
     assert_eq!(healed["verdict"], "passed");
+}
+
+#[test]
+fn blocks_written_during_the_run_count() {
+    for service in ["hdfs-write", "hdfs-stream"] {
+        let with = |faults: &str| {
+            // Without safe mode, a file opened during start-up gets a shorter pipeline.
+            let rest = "sizes.namespace-blocks = 0
+                        config.hdfs.dfs.namenode.safemode.min.datanodes = 4";
+            let text = scenario("namenode = 1, datanode = 4", service, faults, rest);
+            run(&text.replace("clients = 1", "clients = 12"))["services"][service].take()
+        };
+        for kind in ["kill", "disk-stall"] {
+            let waits = with(&forever(kind, "dn1 dn2 dn3"))["waiting_for"].to_string();
+            assert!(waits.contains("a reachable replica of"), "{service}, {kind}: {waits}");
+            assert_eq!(waits.contains("disks (dn1, dn2, dn3)"), kind == "disk-stall");
+        }
+        assert_eq!(with(&forever("kill", "dn1"))["service_rto_censored"], false, "{service}");
+    }
+}
+
+#[test]
+fn lasting_damage_to_disks_needs_a_repair() {
+    let full = |target| forever("disk-full", target);
+    let wiped = "{ kind = 'disk-wipe', target = 'zookeeper', at = '1s', for = '2s' }, ".to_owned()
+        + &forever("kill", "active-namenode");
+    for (roles, service, faults, cause) in [
+        ("namenode = 1, datanode = 3", "hdfs-write", full("datanode"), "full disk"),
+        ("elasticsearch = 3", "es-index", full("servers"), "full disk"),
+        ("zookeeper = 3", "zk-write", forever("disk-stall", "zk1 zk2"), "stalled disk"),
+        (HA, "hdfs-meta-write", wiped, "since ZooKeeper lost its data"),
+    ] {
+        let config = if roles == HA { FAILOVER } else { "" };
+        let gaps = run(&scenario(roles, service, &faults, config))["gaps"].to_string();
+        assert!(gaps.contains(cause) && gaps.contains("needs a repair that"), "{service}: {gaps}");
+    }
+}
+
+#[test]
+fn slow_disk_is_not_modelled_for_writes_without_fsync() {
+    let kudu = "kudu-master = 1, kudu-tserver = 3";
+    for (roles, service, config, warns) in [
+        ("namenode = 1, datanode = 3", "hdfs-write", "", true),
+        (kudu, "kudu-upsert", "", true),
+        (kudu, "kudu-upsert", "config.kudu.log_force_fsync_all = true", false),
+        ("zookeeper = 1", "zk-write", "config.zookeeper.forceSync = 'no'", true),
+        ("zookeeper = 1", "zk-write", "", false),
+    ] {
+        let fault = "{ kind = 'disk-stall', target = 'servers', at = '5s', for = '1s' }";
+        let result = run(&scenario(roles, service, fault, config)).to_string();
+        assert_eq!(result.contains("even without fsync"), warns, "{service}: {config}");
+    }
 }
 
 #[test]

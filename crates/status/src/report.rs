@@ -21,9 +21,15 @@ pub enum Report {
         shards: ShardSet,
         conditions: Vec<Condition>,
     },
-    /// Blocks written during the run with a low replication factor, and the IDs of their DataNodes.
+    /// Blocks completed during the run, and the IDs of their DataNodes.
     Blocks {
         count: u64,
+        holders: Vec<u32>,
+    },
+    /// A block under construction, and the IDs of the DataNodes in its pipeline.
+    OpenBlock {
+        id: u64,
+        generation: u64,
         holders: Vec<u32>,
     },
     /// The IDs of the processes whose majority elects a leader.

@@ -5,6 +5,8 @@
 #[non_exhaustive]
 pub enum Outlook {
     MayEnd,
+    /// The server cannot recover by itself, and another one has not taken over so far.
+    NeedsRepairOrFailover,
     /// It lasts until a fault ends or an operator acts.
     NeedsRepair,
     /// It may end, and then makes the other waits irrelevant, as a site failover does.

@@ -36,6 +36,7 @@ use self::options::Options;
 pub use self::options::{DataNodeSetup, ServedNameservice};
 use self::replicas::Replicas;
 use self::service::OfferService;
+pub(crate) use self::streaming::store::has_streamed_records;
 use super::api::data_transfer::{Allocated, DATA_PORT, Data, DataTransfer, PoolBlock};
 use super::api::datanode_protocol::{DatanodeProtocol, Event, ReplicaState, Reported};
 

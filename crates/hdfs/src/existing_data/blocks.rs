@@ -20,7 +20,7 @@ use crate::protocol::namenode::blocks::placement::Site;
 use crate::protocol::namenode::blocks::stored::{BlockId, base_groups};
 
 /// The replication factor of the simulated groups.
-pub(crate) const SIMULATED_REPLICATION: u64 = 3;
+pub(super) const SIMULATED_REPLICATION: u64 = 3;
 /// With fewer groups at risk, their count has a sampling error above 20 %.
 const SAMPLE_MIN: usize = 25;
 
@@ -33,7 +33,7 @@ struct Group {
 
 /// The block pool of a nameservice.
 pub(super) struct Pool {
-    id: u32,
+    pub(super) id: u32,
     pub(super) datanodes: Vec<ProcessId>,
     pub(super) sites: Vec<Site>,
     groups: Vec<Group>,

@@ -4,7 +4,6 @@ mod blocks;
 mod loss_probability;
 mod reachable;
 
-pub(crate) use blocks::SIMULATED_REPLICATION;
 use hadr_core::model::existing_data::{Cluster, DataAudit, Tally};
 pub use reachable::probe;
 

@@ -12,6 +12,8 @@ use hadr_status::{Probe, Report, Shortfall, View};
 
 use super::blocks::{Pool, SIMULATED_REPLICATION};
 use super::loss_probability::loss_probability;
+use crate::api::data_transfer::{BlockId, PoolBlock};
+use crate::datanode::has_streamed_records;
 use crate::datanode_roles::{BLOCKS, NAMENODE};
 use crate::protocol::namenode::blocks::placement::Site;
 
@@ -44,6 +46,11 @@ pub fn probe(view: &dyn View, group: Option<&str>) -> Option<Box<dyn Probe>> {
         counted: 0,
         pool: Arc::new(pool),
     }))
+}
+
+/// A DataNode with a stalled disk still sends heartbeats, but serves no replica.
+fn can_read(view: &dyn View, user: ProcessId, datanode: ProcessId) -> bool {
+    view.reaches(user, datanode) && !view.is_disk_stalled(datanode)
 }
 
 impl BlockProbe {
@@ -105,16 +112,37 @@ impl BlockProbe {
         (expected, 0 < expected && expected < self.total)
     }
 
-    /// Returns the unreachable blocks of the files that the run wrote with fewer replicas.
-    fn new_blocks(&self, view: &dyn View, user: ProcessId) -> u64 {
+    /// Returns how many of the blocks written during the run are unreachable, and their total.
+    fn new_blocks(&self, view: &dyn View, user: ProcessId) -> (u64, u64) {
+        let is_readable = |node: &u32| can_read(view, user, ProcessId(*node));
+        let add = |(lost, total), report| {
+            if let Report::Blocks { count, holders } = report {
+                let is_lost = !holders.iter().any(is_readable);
+                return (lost + count * u64::from(is_lost), total + count);
+            }
+            let Report::OpenBlock { id, generation, holders } = report else {
+                return (lost, total);
+            };
+            let is_lost = !holders.iter().any(is_readable)
+                && self.has_stranded_records(view, BlockId(id), generation);
+            (lost + u64::from(is_lost), total + 1)
+        };
+
         let is_active =
             |one: &&ProcessId| view.holds(**one, Role::Active) && view.reaches(user, **one);
-        let unreachable = |report| {
-            let Report::Blocks { count, holders } = report else { return 0 };
-            if holders.iter().any(|node| view.reaches(user, ProcessId(*node))) { 0 } else { count }
-        };
         let active = self.namenodes.iter().filter(is_active);
-        active.map(|one| view.reports(*one).into_iter().map(unreachable).sum()).min().unwrap_or(0)
+        active.map(|one| view.reports(*one).into_iter().fold((0, 0), add)).min().unwrap_or_default()
+    }
+
+    /// Whether an open block has flushed records, and only on unreachable DataNodes. A block that
+    /// was merely allocated to such DataNodes holds nothing to read.
+    fn has_stranded_records(&self, view: &dyn View, block: BlockId, generation: u64) -> bool {
+        let block = PoolBlock { pool: self.pool.id, block };
+        let holders = self.pool.datanodes.iter().zip(&self.was_reachable).filter(|(node, _)| {
+            has_streamed_records(&view.world().image_of_disk(**node), block, generation)
+        });
+        let mut holders = holders.peekable();
+        holders.peek().is_some() && holders.all(|(_, is_reachable)| !is_reachable)
     }
 }
 
@@ -125,9 +153,9 @@ impl Probe for BlockProbe {
 
     fn shortfall(&mut self, view: &dyn View, user: ProcessId) -> Option<Shortfall> {
         let nodes = || self.pool.datanodes.iter().copied();
-        let is_reachable = Vec::from_iter(nodes().map(|node| view.reaches(user, node)));
+        let is_reachable = Vec::from_iter(nodes().map(|node| can_read(view, user, node)));
         let is_lost =
-            Vec::from_iter(nodes().map(|node| !view.reaches(user, node) || view.is_erased(node)));
+            Vec::from_iter(nodes().map(|node| !can_read(view, user, node) || view.is_erased(node)));
         // Groups that only this user cannot reach may yet be copied to a DataNode that it can.
         let may_have_moved = 0 < self.counted && is_reachable.contains(&true);
         if is_reachable != self.was_reachable || is_lost != self.was_lost || may_have_moved {
@@ -139,10 +167,10 @@ impl Probe for BlockProbe {
 
         let (old, is_estimate) = self.old_blocks(view);
         // The few blocks of the run matter only if no others are affected.
-        let new = if old == 0 { self.new_blocks(view, user) } else { 0 };
+        let (new, written) = if old == 0 { self.new_blocks(view, user) } else { (0, 0) };
         let mut shortfall = Shortfall::default();
         (shortfall.unavailable, shortfall.stranded) = (old + new, old + new);
-        (shortfall.total, shortfall.is_estimate) = (self.total + new, is_estimate);
+        (shortfall.total, shortfall.is_estimate) = (self.total + written, is_estimate);
         (0 < old + new).then_some(shortfall)
     }
 

@@ -143,6 +143,9 @@ impl FinalState {
             Some(Outlook::NeedsRepair) => {
                 "; this needs a repair that the scenario does not include"
             }
+            Some(Outlook::NeedsRepairOrFailover) => {
+                "; this needs a repair, or a failover that did not happen within run.horizon"
+            }
             Some(_) => "; increase run.horizon",
             None => "; the servers show no cause, so see --details or increase run.horizon",
         };

@@ -4,6 +4,7 @@
 //! a power loss even if unsynced records do not.
 
 use hadr_core::collections::OrdMap;
+use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::storage::volume::FileName;
@@ -29,6 +30,10 @@ fn parse_name(FileName(_, number): FileName) -> (PoolBlock, u64) {
     let pool = u32::try_from(number >> (2 * FIELD_BITS)).expect("ten bits remain");
     let block = BlockId(FIRST_BLOCK_ID | number >> FIELD_BITS & FIELD_MASK);
     (PoolBlock { pool, block }, number & FIELD_MASK)
+}
+
+pub(crate) fn has_streamed_records(disk: &DiskImage, block: PoolBlock, generation: u64) -> bool {
+    disk.records::<StreamRecord>(file_name(DATA, block, generation)).next().is_some()
 }
 
 fn create_empty(file: FileName, ctx: &mut Ctx<'_>) {

@@ -6,9 +6,8 @@ use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_status::Report;
 
 use super::Blocks;
-use crate::existing_data::SIMULATED_REPLICATION;
 use crate::namenode::metrics::FS;
-use crate::protocol::namenode::blocks::stored::StoredBlocks;
+use crate::protocol::namenode::blocks::stored::{LAST_RESERVED_STAMP, StoredBlocks};
 
 impl Blocks {
     pub(in crate::namenode) fn scrape(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
@@ -68,14 +67,17 @@ impl Blocks {
             .map(|id| self.setup.datanodes[id.index()].0.0)
     }
 
-    /// Reports the blocks that can become unreachable while all those from before the run are not.
+    /// Reports where the blocks written during the run are.
     fn export_locations(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
         let mut counts = BTreeMap::<Vec<u32>, u64>::new();
-        for (id, block) in stored.all() {
-            if block.complete && u64::from(block.replication) < SIMULATED_REPLICATION {
-                let holders =
-                    self.manager.live(id).map(|node| self.setup.datanodes[node.index()].0.0);
-                *counts.entry(holders.collect()).or_default() += u64::from(block.blocks);
+        for (id, block) in stored.all().filter(|(_, it)| LAST_RESERVED_STAMP < it.generation) {
+            let nodes = self.manager.expected_locations(id).into_iter();
+            let holders = nodes.map(|node| self.setup.datanodes[node.index()].0.0).collect();
+            if block.complete {
+                *counts.entry(holders).or_default() += u64::from(block.blocks);
+            } else {
+                Report::OpenBlock { id: id.0, generation: block.generation, holders }
+                    .export(scrape);
             }
         }
         for (holders, count) in counts {
