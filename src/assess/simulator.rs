@@ -94,24 +94,28 @@ impl Simulator<'_> {
         let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
         let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
         let records = self.run(step, &scenarios, seeds.clone())?;
-        let mut outcomes = self.each(step, failures.len(), |at| {
+        let measured = self.each(step, failures.len(), |at| {
             let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
             let mut model = RecoveryModel::new(design, faults, &prices, registry);
             let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
             let records = scenarios[at].as_deref().map(verify).unwrap_or_default();
-            Outcome {
+            let outcome = Outcome {
                 roles_hit: roles_hit(design, &records),
                 degradation: Degraded::of(
                     &records,
                     Scale::of(self.whole_cluster, design, failures[at]),
                 ),
                 ..Outcome::of(&records, &model, &self.targets)
-            }
+            };
+            (outcome, records.iter().any(|record| model.has_stranded_data(record)))
         })?;
+        let (mut outcomes, stranded): (Vec<_>, Vec<_>) = measured.into_iter().unzip();
 
         // Writes cannot be read back from a service that is down, so repeat with an early repair.
-        for (failure, outcome) in failures.iter().zip(&mut outcomes) {
+        // That would also bring back data that only the lost hardware holds.
+        for ((failure, outcome), is_stranded) in failures.iter().zip(&mut outcomes).zip(stranded) {
             if seeds == self.seeds
+                && !is_stranded
                 && outcome.rpo == Figure::UNKNOWN
                 && outcome.needs_operator()
                 && let Some(repaired) = failure.repaired(design, &outcome.roles_hit, &vocabulary)

@@ -309,10 +309,13 @@ fn synchronous_links_are_priced_for_the_peak() {
     let folder = Folder::new();
     let stretched =
         SINGLE.replace("count = 1, on = \"rack:b\"", "count = 2, on = ['rack:b', 'rack:d']");
-    let files = [folder.file("stretched.toml", &stretched)];
-    let (summary, ..) = compare(&folder, &files, "--set data.written_tb_per_day=36");
-    // 36 TB in eight hours is 10 Gbit/s.
-    assert_eq!(summary["assessment"]["designs"][0]["cost_parts"]["network"], 10 * 20_000);
+    // 36 TB in eight hours is 10 Gbit/s. A design that states its bandwidth pays for that.
+    for (text, gbit_s) in [(stretched.replace("replication_gbit_s = 4, ", ""), 10), (stretched, 4)]
+    {
+        let files = [folder.file("stretched.toml", &text)];
+        let (summary, ..) = compare(&folder, &files, "--set data.written_tb_per_day=36");
+        assert_eq!(summary["assessment"]["designs"][0]["cost_parts"]["network"], gbit_s * 20_000);
+    }
 }
 
 #[test]

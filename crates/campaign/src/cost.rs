@@ -11,7 +11,7 @@ use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
 use crate::recovery::is_dataless_node;
-use crate::volumes::{Volumes, peak_gbit_s, whole};
+use crate::volumes::{Volumes, whole};
 use crate::year::float;
 
 /// The resources and annual cost of one design.
@@ -206,6 +206,17 @@ impl Fleet {
     }
 }
 
+/// The sorted pairs of regions that share a cluster. Any region may fail, so each needs a link.
+pub(crate) fn synchronous_pairs(design: &Scenario, prices: &PriceList) -> BTreeSet<[String; 2]> {
+    let region = |site: &usize| design.topology.sites[*site].region.clone();
+    let mut pairs = BTreeSet::new();
+    for own in clusters(design, prices).values() {
+        let all = own.iter().flat_map(|one| own.iter().map(move |two| [one, two].map(region)));
+        pairs.extend(all.filter(|[one, two]| one < two));
+    }
+    pairs
+}
+
 fn network_cost(design: &Scenario, prices: &PriceList, volumes: &Volumes) -> f64 {
     let regions = |sites: &BTreeSet<usize>| -> BTreeSet<&String> {
         sites.iter().map(|site| &design.topology.sites[*site].region).collect()
@@ -217,14 +228,8 @@ fn network_cost(design: &Scenario, prices: &PriceList, volumes: &Volumes) -> f64
             *fastest = fastest.max((gbit_s * 1e3).ceil() / 1e3);
         }
     }
-    // Any region of a cluster may fail, so every pair needs a link. Synchronous replication cannot
-    // defer a peak.
-    let synchronous = volumes.wan_gbit_s.max(peak_gbit_s(volumes.changed_tb_per_day));
-    for own in clusters(design, prices).values().map(regions) {
-        let pairs = own.iter().flat_map(|one| own.iter().map(move |two| [*one, *two]));
-        for pair in pairs.filter(|[one, two]| one < two) {
-            links.entry(pair).or_insert(synchronous);
-        }
+    for pair in &volumes.synchronous {
+        links.entry(pair.each_ref()).or_insert_with(|| volumes.default_gbit_s(pair));
     }
     let sites = data_sites(design, prices);
     let regions = regions(&sites).len();

@@ -1,6 +1,8 @@
 //! The data volumes and bandwidths of a design, from which both its cost and its recovery follow.
 #![expect(clippy::float_arithmetic, reason = "volumes and bandwidths are decimal inputs")]
 
+use std::collections::BTreeSet;
+
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
@@ -27,6 +29,10 @@ pub(crate) struct Volumes {
     pub(crate) failover_capacity: f64,
     /// The bandwidth between regions whose link has none of its own.
     pub(crate) wan_gbit_s: f64,
+    /// Whether the design itself sets that bandwidth.
+    is_wan_fixed: bool,
+    /// The pairs of regions that share a cluster.
+    pub(crate) synchronous: BTreeSet<[String; 2]>,
     /// The links between all sites that store data.
     pub(crate) links: Vec<DataLink>,
 }
@@ -70,13 +76,24 @@ impl Volumes {
             changed_tb_per_day,
             restore_gbit_s: restore.unwrap_or(RESTORE_GBIT_S),
             wan_gbit_s: wan.unwrap_or(peak_gbit_s(changed_tb_per_day).max(0.1)),
+            is_wan_fixed: replication.is_some(),
+            synchronous: crate::cost::synchronous_pairs(design, prices),
             links: links.collect(),
+        }
+    }
+
+    /// The bandwidth of a link that has none of its own. Synchronous replication cannot defer a
+    /// peak, so its links are sized for one.
+    pub(crate) fn default_gbit_s(&self, regions: &[String; 2]) -> f64 {
+        match self.synchronous.contains(regions) && !self.is_wan_fixed {
+            true => self.wan_gbit_s.max(peak_gbit_s(self.changed_tb_per_day)),
+            false => self.wan_gbit_s,
         }
     }
 
     /// The slowest link that carries data. Metro links are unlimited unless the design limits them.
     pub(crate) fn link_gbit_s(&self) -> Option<f64> {
-        let default = |[one, two]: &[String; 2]| (one != two).then_some(self.wan_gbit_s);
+        let default = |pair: &[String; 2]| (pair[0] != pair[1]).then(|| self.default_gbit_s(pair));
         let rates = self.links.iter().filter_map(|link| link.gbit_s.or(default(&link.regions)));
         rates.reduce(f64::min)
     }

@@ -1,6 +1,6 @@
 //! What repeating a run has shown about the repairs that a recovery estimate assumes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::SimDuration;
 
@@ -26,4 +26,6 @@ pub struct Repairs {
     pub full_recovery: BTreeMap<String, Trial>,
     /// By store and unit: how many had all replicas in a destroyed site, and how many existed.
     pub lost_with_site: BTreeMap<(String, String), (u64, u64)>,
+    /// The stores of which some data exists only on a host or rack that never returns.
+    pub stranded: BTreeSet<String>,
 }

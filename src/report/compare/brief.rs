@@ -181,11 +181,16 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
     let named = assessment.recommendation.as_ref().and_then(super::answer::named_design);
     let shown = designs().filter(|design| named.is_none_or(|name| *name == design.architecture));
     let times = BTreeSet::from_iter(shown.filter_map(|design| design.protected_again));
+    let (known, open): (Vec<_>, Vec<_>) = times.into_iter().partition(|time| time.s.is_some());
     let mut range =
-        Vec::from_iter(times.first().into_iter().chain(times.last()).copied().map(figure));
+        Vec::from_iter(known.first().into_iter().chain(known.last()).copied().map(figure));
     range.dedup();
     if !range.is_empty() {
         text.push_str(&format!(" Data is protected again after {}.", range.join(" to ")));
+    }
+    if let Some(&worst) = open.last() {
+        let scope = if known.is_empty() { "The" } else { "In some designs, the" };
+        text.push_str(&format!(" {scope} time to restore protection is {}.", figure(worst)));
     }
 
     let cells = &assessment.cells;
@@ -221,11 +226,15 @@ pub(super) fn computed_phases(assessment: &Assessment, paint: Paint) -> String {
                 _ => sum(rpo, &cell.rpo_phases),
             });
             let resynchronisation = cell.resynchronisation_s.map(time);
+            let protection = match cell.protected_again.and_then(|time| time.s) {
+                Some(_) => "protected again after",
+                None => "time to restore protection:",
+            };
             let texts = [
                 ("RTO", rto),
                 ("RPO", rpo),
                 ("resynchronisation", resynchronisation),
-                ("protected again after", cell.protected_again.map(figure)),
+                (protection, cell.protected_again.map(figure)),
             ];
             texts.map(|(label, text)| Some((&*cell.disaster, format!("{label} {}", text?))))
         });

@@ -1,5 +1,6 @@
 //! Rules that the conclusions of a comparison must follow, whatever the design.
 
+mod copies;
 mod designs;
 mod properties;
 mod repairs;
@@ -24,10 +25,12 @@ fn site_loss() -> String {
     fault("power-loss", "site:main", NEVER)
 }
 
+fn admin(command: &str, at: &str) -> String {
+    format!("[[fault]]\nkind = 'admin'\ncommand = '{command}'\nat = '{at}'\n")
+}
+
 /// Deletes all files with `command`, and restores them a minute later.
 fn deletion(command: &str) -> String {
-    let admin =
-        |command, at| format!("[[fault]]\nkind = 'admin'\ncommand = '{command}'\nat = '{at}'\n");
     admin(command, "5s") + &admin("hdfs-restore-written", "65s")
 }
 

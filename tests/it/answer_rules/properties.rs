@@ -6,9 +6,28 @@ use hadr::compare::Figure;
 
 use super::designs::Layout::{Cold, EmptyStandby, ReversedJob, SingleSite, Stretched, Warm};
 use super::designs::{Choices, Design, HDFS, KAFKA, KUDU, SYSTEMS, ZOOKEEPER};
-use super::{Case, NEVER, SNAPSHOTS, computed, deletion, fault, site_loss, targets};
+use super::{Case, NEVER, SNAPSHOTS, admin, computed, deletion, fault, site_loss, targets};
 
 const YEAR_S: u64 = 365 * 86_400;
+
+/// Designs with a mirror, and disasters that take one copy after the other.
+fn losses_in_turn(design: Design, choices: &mut Choices) -> Vec<(String, String)> {
+    let Some((job, ..)) = design.system.job else { return Vec::new() };
+    let text = Design { layout: choices.pick(&[Warm, Cold]), ..design }.text();
+    let fire = |site, at| fault("power-loss", site, NEVER).replace("5s", at);
+
+    let mut cases = Vec::new();
+    for (first, second) in [("site:remote", "site:main"), ("site:main", "site:remote")] {
+        let holders = format!("{}@{first}", design.system.roles[0].0);
+        let wipe = fault("disk-wipe", &holders, "for = '10s'");
+        cases.push((text.clone(), wipe + &fire(second, choices.pick(&["25s", "200s"]))));
+    }
+    if job == "distcp" {
+        let command = choices.pick(&["hdfs-delete-written", "hdfs-dfs-rm-written"]);
+        cases.push((text + SNAPSHOTS, admin(command, "5s") + &fire("site:main", "210s")));
+    }
+    cases
+}
 
 #[test]
 fn destroying_every_copy_meets_no_target() {
@@ -31,8 +50,10 @@ fn destroying_every_copy_meets_no_target() {
                 site_loss() + &fault("disk-wipe", &remote, "for = '1s'")
             }
         };
-        for disaster in [wipe, both_sites] {
-            let case = Case::new([design.text(), disaster], choices.below(1_000));
+        let mut cases = vec![(design.text(), wipe), (design.text(), both_sites)];
+        cases.extend(losses_in_turn(design, &mut choices));
+        for (text, disaster) in cases {
+            let case = Case::new([text, disaster], choices.below(1_000));
             let limit = Some(choices.pick(&[10, 4 * 3_600, YEAR_S]));
             for targets in [targets(limit, None), targets(None, limit)] {
                 let found = case.assess(|it| it.targets(targets).set("data.stored_tb=0.001"));

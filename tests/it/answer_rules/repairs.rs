@@ -6,12 +6,12 @@ use super::designs::{Choices, Design, HDFS, KAFKA, Layout, System};
 use super::{Case, NEVER, SNAPSHOTS, computed, deletion, fault, site_loss};
 use crate::cli::{Folder, SMALL};
 
-fn design(system: System, layout: Layout) -> String {
+pub(super) fn design(system: System, layout: Layout) -> String {
     let design = Design::new(system, layout, &mut Choices::for_rule("repairs"));
     Design { interval_s: 120, is_manual: false, ..design }.text()
 }
 
-fn seconds(figure: Option<Figure>) -> u64 {
+pub(super) fn seconds(figure: Option<Figure>) -> u64 {
     (figure.and_then(|figure| figure.s).expect("a value").0.as_millis() + 500) / 1_000
 }
 

@@ -260,7 +260,8 @@ pub(super) fn describe(
     let rpo = estimates().filter(|estimate| Some(estimate.rpo) == assessed.rpo).last();
     let target = |one: &Estimate| rpo_target(cell, &one.service, targets.rpo(model.failure.class));
     let mut lossy = estimates().filter(|one| !one.rpo.meets(Seconds::default())).peekable();
-    let resources = records.iter().flat_map(|record| &record.split_brain);
+    let possible = records.iter().filter(|run| !model.fails_over_too_soon(run));
+    let resources = possible.flat_map(|record| &record.split_brain);
     let permanent =
         strict.0.iter().filter(|(_, all)| all.iter().any(|one| one.rpo == Figure::PERMANENT));
     CellAssessment {

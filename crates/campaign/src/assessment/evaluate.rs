@@ -388,15 +388,16 @@ impl Study<'_> {
             let cost = itemized_cost(design, &inputs.prices, volumes);
             let mut found =
                 observed.clone().with_figures(&cells, volumes, cost, self.targets.confidence);
-            // Waiting for a site to return is not disaster recovery.
+            // Neither waiting for a site to return nor losing a standby is disaster recovery.
             let mut own = cells
                 .iter()
                 .zip(&inputs.models)
                 .filter(|(cell, _)| cell.architecture == design.name && cell.rpo.is_some());
+            let tests_recovery = |it: &RecoveryModel| it.loses_site() && it.loses_serving_site;
             if data_sites(design, self.prices).len() < 2 {
                 found.tier = found.site_loss.as_ref().map(|_| 0);
                 found.headline.tier = found.tier;
-            } else if !own.any(|(_, model)| model.as_ref().is_some_and(RecoveryModel::loses_site)) {
+            } else if !own.any(|(_, model)| model.as_ref().is_some_and(tests_recovery)) {
                 (found.tier, found.headline.tier) = (None, None);
             }
             found

@@ -52,11 +52,12 @@ pub(super) fn risk(
     model: &RecoveryModel,
     records: &[Record],
 ) -> Option<SplitBrainRisk> {
-    let resources = records.iter().flat_map(|record| &record.split_brain);
+    let possible = records.iter().filter(|run| !model.fails_over_too_soon(run));
+    let resources = possible.clone().flat_map(|record| &record.split_brain);
     let worst = resources.max_by_key(|resource| resource.found.grade())?;
     let (grade, class) = (worst.found.grade(), model.failure.class);
     let affected =
-        records.iter().filter(|run| run.split_brain.iter().any(|one| one.found.grade() == grade));
+        possible.filter(|run| run.split_brain.iter().any(|one| one.found.grade() == grade));
     let loses_writes_locally = |run: &Record| {
         let mut losses = run.services.iter().filter_map(|service| service.measure.loss);
         switched_at(run).is_none() && losses.any(|loss| 0 < loss.lost_ops)

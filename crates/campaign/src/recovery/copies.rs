@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::engine::time::SimDuration;
-use hadr_faults::Kind;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_faults::{Fault, Kind};
 use hadr_runner::record::{FaultRecord, Record, ServiceRecord};
 use hadr_scenario::model::ProcessSpec;
 
 use super::failure::Failure;
 use super::stores::{Cluster, DATABASE, Finder, HDFS, Schedule, Store};
-use super::{Figure, RecoveryModel};
+use super::{Figure, RecoveryModel, elapsed, switched_at};
 
 /// What protects the data of one service.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +23,8 @@ pub(crate) struct Copies {
     /// The checkpoint period of a Secondary NameNode.
     pub(super) checkpoint: Option<SimDuration>,
     pub(super) has_trash: bool,
+    /// Whether a mirror that the disaster spares takes snapshots of its own.
+    has_remote_snapshots: bool,
     /// The cluster to which a site failover leads, if nothing copies the data there.
     pub(super) empty_standby: Option<String>,
 }
@@ -108,7 +110,11 @@ impl Copies {
         let keeps_trash = |namenode: &&ProcessSpec| {
             finder.setting(namenode, "fs.trash.interval").contains(|it| matches!(it, '1'..='9'))
         };
+        let spared = first.clusters[1..].iter().filter(|it| !it.is_lost(|one| failure.hits(one)));
+        let policies = spared.flat_map(|it| finder.serving("snapshot-policy", it.group.as_deref()));
         Copies {
+            has_remote_snapshots: shortest(policies.collect(), "hadr.snapshot-policy.interval")
+                .is_some(),
             remote: written.filter_map(|store| remote_schedule(store, finder, failure)).max(),
             is_bulk: first.system != DATABASE,
             snapshot: shortest(own("snapshot-policy"), "hadr.snapshot-policy.interval"),
@@ -139,9 +145,11 @@ impl RecoveryModel {
             return Survival::Destroyed { ppm: self.volumes.deleted_ppm() };
         }
 
-        let wiped = self.wiped_together(record);
+        let wipes = self.wipes(record).filter_map(|wipe| wipe.at);
+        let last = wipes.clone().chain(lasting_power_loss(record).and_then(|it| it.at)).max();
+        let wiped = last.map(|at| self.wiped_at(record, at)).unwrap_or_default();
         let has_lost_power = lasting_power_loss(record).is_some();
-        // A NameNode is restored from a checkpoint elsewhere, not from the disks of its failed host.
+        // A NameNode is restored from a checkpoint elsewhere, not from its failed host's disks.
         let lost_host = self.lost_namenode(record).filter(|_| service.measure.rto.censored());
         let lost_host = lost_host.filter(|_| has_lost_power).map(|lost| lost.host);
         let is_gone = |holder: &ProcessSpec| {
@@ -150,12 +158,23 @@ impl RecoveryModel {
                 || lost_host == Some(holder.host) && holder.role.ends_with("namenode")
         };
 
-        let of_store =
-            |store: &Store| match store.clusters.iter().position(|it| !it.is_lost(is_gone)) {
-                Some(0) => self.audited(record, store),
-                Some(_) => self.audited(record, store).max(Survival::Mirror),
+        // Jobs copy only changes, so a cluster that was once emptied does not get its data back.
+        let earlier = Vec::from_iter(wipes.map(|at| self.wiped_at(record, at)));
+        let survives = |cluster: &Cluster| {
+            !cluster.is_lost(is_gone)
+                && !earlier.iter().any(|wiped| cluster.is_lost(|it| wiped.contains(&*it.name)))
+        };
+
+        let of_store = |store: &Store| {
+            self.audited(record, store).max(match store.clusters.iter().position(survives) {
+                Some(0) => Survival::Home,
+                Some(_) if self.is_deleted_from_mirror(record, service, last) => {
+                    Survival::Destroyed { ppm: self.volumes.deleted_ppm() }
+                }
+                Some(_) => Survival::Mirror,
                 None => Survival::NOTHING,
-            };
+            })
+        };
         self.copies_of(service).stores.iter().map(of_store).max().unwrap_or(Survival::Home)
     }
 
@@ -171,23 +190,52 @@ impl RecoveryModel {
         shares.max().map_or(Survival::Home, |ppm| Survival::Destroyed { ppm })
     }
 
-    /// The processes whose disks were still empty at the last destructive fault. One that returned
-    /// earlier may have copied its data back, which only the disk audit can tell.
-    fn wiped_together<'a>(&self, record: &'a Record) -> BTreeSet<&'a str> {
-        let injected = |is_wanted: fn(&Kind) -> bool| {
-            // A run lists the design's own faults before those of the disaster.
-            let faults = self.faults.iter().rev().zip(record.faults.iter().rev());
-            faults.filter_map(move |(fault, run)| {
-                run.at.filter(|_| is_wanted(&fault.kind)).and(Some(run))
-            })
+    /// Whether a deletion has left nothing in the mirror of a cluster that was lost at `lost_at`,
+    /// along with its snapshots and trash.
+    fn is_deleted_from_mirror(
+        &self,
+        record: &Record,
+        service: &ServiceRecord,
+        lost_at: Option<SimTime>,
+    ) -> bool {
+        let copies = self.copies_of(service);
+        let Some(deleted_at) = self.deleted_at(record, service) else { return false };
+        let was_copied = match service.measure.loss.filter(|loss| loss.rpo.is_some()) {
+            Some(loss) if switched_at(record).is_some() && self.was_due(copies.remote) => {
+                loss.rpo_at_least
+            }
+            _ if self.failure.restores_files => false,
+            _ => copies
+                .remote
+                .zip(lost_at)
+                .is_some_and(|(it, at)| it.cycle() < elapsed(deleted_at, at)),
         };
-        let wipes = injected(|kind| *kind == Kind::DiskWipe { files: None });
-        let last =
-            wipes.clone().chain(lasting_power_loss(record)).filter_map(|fault| fault.at).max();
-        let open = wipes.filter(|wipe| wipe.until.is_none() || last <= wipe.until);
+        was_copied && !copies.has_remote_snapshots
+    }
+
+    /// The faults of the disaster that were injected, as planned and as recorded.
+    pub(super) fn injected<'a>(
+        &self,
+        record: &'a Record,
+    ) -> impl Iterator<Item = (&Fault, &'a FaultRecord)> + Clone {
+        // A run lists the design's own faults before those of the disaster.
+        self.faults.iter().rev().zip(record.faults.iter().rev()).filter(|(_, run)| run.at.is_some())
+    }
+
+    fn wipes<'a>(&self, record: &'a Record) -> impl Iterator<Item = &'a FaultRecord> + Clone {
+        let all = self.injected(record);
+        all.filter(|(fault, _)| fault.kind == Kind::DiskWipe { files: None }).map(|(_, run)| run)
+    }
+
+    /// The processes whose disks were empty at `at`, and are never restored. One that returned
+    /// earlier may have copied its data back from its peers, which only the disk audit can tell.
+    fn wiped_at<'a>(&self, record: &'a Record, at: SimTime) -> BTreeSet<&'a str> {
+        let begun = self.wipes(record).filter(|wipe| wipe.at <= Some(at));
+        let open = begun.filter(|wipe| wipe.until.is_none_or(|until| at <= until));
 
         let targets = |fault: &'a FaultRecord| fault.target.split(' ');
-        let restored = injected(|kind| matches!(kind, Kind::Restore(_))).flat_map(targets);
+        let restores = self.injected(record).filter(|(it, _)| matches!(it.kind, Kind::Restore(_)));
+        let restored = restores.flat_map(|(_, run)| targets(run));
         &BTreeSet::from_iter(open.flat_map(targets)) - &BTreeSet::from_iter(restored)
     }
 }

@@ -92,6 +92,10 @@ fn runs_command(fault: &Fault, commands: &[&str]) -> bool {
     matches!(&fault.kind, Kind::Admin { command, .. } if commands.contains(&command.as_str()))
 }
 
+pub(super) fn deletes_files(fault: &Fault) -> bool {
+    runs_command(fault, &["hdfs-delete-written", "hdfs-dfs-rm-written"])
+}
+
 const fn is_network(kind: &Kind) -> bool {
     matches!(
         kind,

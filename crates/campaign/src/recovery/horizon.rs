@@ -63,8 +63,8 @@ impl RecoveryModel {
         (run.horizon < needed).then_some(needed)
     }
 
-    /// Returns the runs of `scenario`, ready for [`Self::estimates`]. Those that ended too early are
-    /// run again, and repairs are tried on those that do not recover.
+    /// Returns the runs of `scenario`, ready for [`Self::estimates`]. Those that ended too early
+    /// are run again, and repairs are tried on those that do not recover.
     pub fn verified(
         &mut self,
         scenario: &Scenario,
@@ -96,6 +96,7 @@ impl RecoveryModel {
 
         let mut trials = Trials::new(self, scenario, registry, cache);
         trials.audit_lost_site(&mut records);
+        trials.audit_lost_hosts(&mut records);
         if !is_cut_short {
             records.iter_mut().for_each(|record| trials.try_repairs(record));
         }

@@ -5,6 +5,7 @@
 
 mod apply;
 mod copies;
+mod doubts;
 mod failure;
 mod figure;
 mod horizon;
@@ -34,8 +35,8 @@ use self::copies::Copies;
 use self::failure::Failure;
 pub use self::failure::FailureClass;
 pub use self::figure::{Figure, FigureKind, LabelledPhase, Seconds};
-use self::stores::Finder;
 pub(crate) use self::stores::is_dataless_node;
+use self::stores::{Finder, Store};
 use self::trials::Trials;
 use crate::volumes::Volumes;
 
@@ -63,6 +64,8 @@ pub struct RecoveryModel {
     /// Set in the model of a single run. The runs of a campaign carry their own.
     repairs: Option<Repairs>,
     warm_up: SimDuration,
+    /// Whether the disaster destroys a site that serves clients, rather than a standby or witness.
+    pub(crate) loses_serving_site: bool,
 }
 
 /// A NameNode that depends on a Secondary NameNode.
@@ -170,8 +173,17 @@ impl RecoveryModel {
                 host_name: design.topology.hosts[namenode.host].name.clone(),
             })
         });
+
+        let (copies, topology) = (BTreeMap::from_iter(copies), &design.topology);
+        let data_sites = crate::cost::data_sites(design, prices);
+        let stores = copies.values().flat_map(|copies| &copies.stores);
+        let loses_serving_site = stores.flat_map(Store::serving).any(|holder| {
+            failure.destroyed.contains(&holder.host)
+                && data_sites.contains(&topology.racks[topology.hosts[holder.host].rack].site)
+        });
         RecoveryModel {
-            copies: Arc::new(copies.collect()),
+            loses_serving_site,
+            copies: Arc::new(copies),
             no_copies: Copies::default(),
             faults: faults.into(),
             failure,
@@ -198,6 +210,7 @@ impl RecoveryModel {
         let mut trials = Trials::new(&model, scenario, &registry, &cache);
         let mut record = record.clone();
         trials.audit_lost_site(std::slice::from_mut(&mut record));
+        trials.audit_lost_hosts(std::slice::from_mut(&mut record));
         // The seed alone does not repeat a forked run.
         if !is_cut_short && record.lineage.is_empty() {
             trials.try_repairs(&mut record);
@@ -249,10 +262,14 @@ impl RecoveryModel {
         let (rpo, rpo_phases) = self.rpo(record, service, survival);
         let rto = self.rto(record, service, survival, rpo);
 
+        let doubt = self.doubt(record, service, survival);
         let service = service.name.clone();
         let unaudited = || format!("the run cannot show how many writes {service} has lost");
-        let unknown_because =
-            rto.as_ref().err().cloned().or_else(|| (rpo == Figure::UNKNOWN).then(unaudited));
+        let unknown_because = rto
+            .as_ref()
+            .err()
+            .cloned()
+            .or_else(|| (rpo == Figure::UNKNOWN).then(|| doubt.unwrap_or_else(unaudited)));
         let (rto, rto_phases) = rto.unwrap_or((Figure::UNKNOWN, Vec::new()));
         Estimate { service, rto, rto_phases, rpo, rpo_phases, unknown_because }
     }

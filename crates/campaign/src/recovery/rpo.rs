@@ -4,6 +4,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::copies::Survival;
+use super::doubts::is_staggered;
 use super::figure::summed;
 use super::stores::{Schedule, Store};
 use super::{FailureClass, Figure, LabelledPhase, RecoveryModel, SIMULATED, switched_at};
@@ -23,6 +24,9 @@ impl RecoveryModel {
         let copies = self.copies_of(service);
         let loss = match service.measure.loss {
             _ if survival.is_destroyed() => return (Figure::PERMANENT, Vec::new()),
+            _ if self.doubt(record, service, survival).is_some() => {
+                return (Figure::UNKNOWN, Vec::new());
+            }
             None if self.has_unmeasured_writes(record, service) => {
                 return (Figure::UNKNOWN, Vec::new());
             }
@@ -52,22 +56,39 @@ impl RecoveryModel {
             }
         };
 
-        // A copy that is rarer than the warm-up is missing from the run, but exists in practice.
-        let was_copy_due =
-            schedule.is_none_or(|it| it.interval.saturating_add(it.start_up) < self.warm_up);
+        let was_copy_due = self.was_due(schedule);
         let is_erased = self.failure.erases && survival != Survival::Mirror
             || !record.destroyed_data().is_empty();
         if loss.rpo_at_least && is_erased && was_copy_due {
             return (Figure::PERMANENT, Vec::new());
         }
 
-        // A write that is lost has an age, however recently it was acknowledged.
-        let simulated = loss.span().max(SimDuration::from_millis(loss.lost_ops.min(1)));
+        // A lower bound is no RPO. The copy cycle takes its place only if the clients could not
+        // have found the copy, and nothing can have held it up.
+        let is_unread = survival == Survival::Mirror && switched_at(record).is_none();
+        let is_bound = loss.rpo_at_least || is_unread && loss.rpo.is_none();
+        if is_bound && (is_staggered(record) || was_copy_due && !is_unread) {
+            return (Figure::UNKNOWN, Vec::new());
+        }
+
+        let simulated = match is_bound && is_unread {
+            true => SimDuration::ZERO,
+            // A write that is lost has an age, however recently it was acknowledged.
+            false => loss.span().max(SimDuration::from_millis(loss.lost_ops.min(1))),
+        };
         match schedule {
+            Some(schedule) if is_bound && schedule.cycle() < simulated => {
+                (Figure::UNKNOWN, Vec::new())
+            }
             Some(schedule) => self.at_worst(simulated, schedule, is_remote && copies.is_bulk),
             None if loss.rpo.is_none() || loss.rpo_at_least => (Figure::UNKNOWN, Vec::new()),
             None => summed(vec![LabelledPhase::simulated(SIMULATED, simulated)]),
         }
+    }
+
+    /// A copy that is rarer than the warm-up is missing from the run, but exists in practice.
+    pub(super) fn was_due(&self, schedule: Option<Schedule>) -> bool {
+        schedule.is_none_or(|schedule| schedule.cycle() < self.warm_up)
     }
 
     /// Whether the service writes to a store whose loss no service of the run audits.

@@ -15,6 +15,7 @@ use crate::volumes::times;
 
 /// The part of an assumed repair time that is allowed for the service to start.
 const START_UP: SimDuration = SimDuration::from_secs(5 * 60);
+const FAULT_DURATION: &str = "fault-duration";
 const RELOAD: &str = "reload";
 const RESTORE: &str = "restore";
 
@@ -32,6 +33,10 @@ impl RecoveryModel {
         let (measure, switched) = (&service.measure, switched_at(record));
         let outage = worst_outage(measure).filter(|_| !measure.rto.span().is_zero());
         let onset = outage.map_or_else(|| first_fault_at(record), |outage| outage.onset);
+
+        if let Some(reason) = self.unknown_reload(service, survival, rpo) {
+            return Err(reason);
+        }
 
         // An empty cluster may serve every request, but the service is not back without its data.
         if let Survival::Destroyed { ppm } = survival {
@@ -95,6 +100,36 @@ impl RecoveryModel {
         Ok(summed(phases))
     }
 
+    /// Why the time to bring back missing data cannot be computed, if it cannot.
+    fn unknown_reload(
+        &self,
+        service: &ServiceRecord,
+        survival: Survival,
+        rpo: Figure,
+    ) -> Option<String> {
+        if rpo != Figure::PERMANENT {
+            return self.missing_restore(service);
+        }
+
+        // The stored volume says nothing about the time to recreate a Metastore's tables.
+        let has_volume = match survival.is_destroyed() {
+            true => self.copies_of(service).is_bulk || !self.failure.lost_with_site.is_empty(),
+            false => self.undeletion(service, rpo).is_some(),
+        };
+        let name = &service.name;
+        (!has_volume)
+            .then(|| format!("{name} has lost data that takes an unknown time to recreate"))
+    }
+
+    /// Whether the clients of an HDFS service have found files missing.
+    pub(super) fn has_missed_files(&self, service: &ServiceRecord) -> bool {
+        let ServiceRecord { name, measure, .. } = service;
+        let has_noticed = measure.damaged
+            || measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
+            || name == FILE_READ && 0 < measure.failed;
+        self.failure.deletion.is_some() && name.starts_with("hdfs-") && has_noticed
+    }
+
     fn simulated_phases(&self, service: &ServiceRecord) -> Phases {
         let (mut phases, rto) = (Phases::new(), service.measure.rto.span());
         for phase in &service.phases {
@@ -113,6 +148,12 @@ impl RecoveryModel {
         phases
     }
 
+    /// Whether the run fails over to a cold standby, although the main site would return first.
+    pub(crate) fn fails_over_too_soon(&self, record: &Record) -> bool {
+        let phases = switched_at(record).map(|at| self.cold_start(record, at, SimDuration::ZERO));
+        phases.is_some_and(|phases| phases.iter().any(|phase| phase.name == FAULT_DURATION))
+    }
+
     /// What a cold standby needs beyond the steps that have taken `so_far`.
     fn cold_start(&self, record: &Record, onset: SimTime, so_far: SimDuration) -> Phases {
         let Some(standby) = self.times.cold_standby else { return Vec::new() };
@@ -124,7 +165,7 @@ impl RecoveryModel {
         let returns = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
         let wait = returns.map(|at| elapsed(onset, at).saturating_sub(so_far));
         match wait.filter(|wait| *wait < total(&phases)) {
-            Some(wait) => vec![LabelledPhase::computed("fault-duration", wait)],
+            Some(wait) => vec![LabelledPhase::computed(FAULT_DURATION, wait)],
             None => phases,
         }
     }
@@ -133,10 +174,7 @@ impl RecoveryModel {
     fn undeletion(&self, service: &ServiceRecord, rpo: Figure) -> Option<LabelledPhase> {
         let (measure, copies) = (&service.measure, self.copies_of(service));
         let has_lost = measure.loss.is_some_and(|loss| 0 < loss.lost_ops);
-        let has_missed_files = service.name == FILE_READ && 0 < measure.failed;
-        let is_affected =
-            service.name.starts_with("hdfs-") && (measure.damaged || has_lost || has_missed_files);
-        let deletion = self.failure.deletion.filter(|_| is_affected)?;
+        let deletion = self.failure.deletion.filter(|_| self.has_missed_files(service))?;
 
         // DistCp keeps a snapshot in the source cluster, to find the next changes.
         let has_snapshot =
@@ -176,7 +214,7 @@ impl RecoveryModel {
         let wait = elapsed(switched, healed_at(record).unwrap_or(onset));
         vec![
             LabelledPhase::simulated(SIMULATED, elapsed(onset, switched)),
-            LabelledPhase::computed("fault-duration", wait),
+            LabelledPhase::computed(FAULT_DURATION, wait),
             LabelledPhase::computed("manual-restart", self.times.restart_process),
         ]
     }

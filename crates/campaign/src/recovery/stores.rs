@@ -58,6 +58,11 @@ impl Store {
         &self.clusters[0]
     }
 
+    /// The holders that serve clients before a disaster. A database starts on its first server.
+    pub(super) fn serving(&self) -> impl Iterator<Item = &ProcessSpec> {
+        self.home().holders().take(if self.system == DATABASE { 1 } else { usize::MAX })
+    }
+
     /// The name of the home cluster in the disk audit.
     pub(super) fn name(&self) -> String {
         match &self.home().group {
@@ -85,6 +90,11 @@ impl Cluster {
 impl Schedule {
     pub(super) fn every(interval: SimDuration) -> Schedule {
         Schedule { interval, ..Schedule::default() }
+    }
+
+    /// The longest time until a change is being copied.
+    pub(super) const fn cycle(self) -> SimDuration {
+        self.interval.saturating_add(self.start_up)
     }
 
     fn after(self, earlier: Schedule) -> Schedule {

@@ -1,13 +1,13 @@
 //! Checks the preconditions of computed repairs, by repeating a run with more faults.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_faults::{Fault, Kind};
+use hadr_faults::{Fault, Group, Kind, Pick, Target};
 use hadr_measure::repair::{Repairs, Trial};
-use hadr_runner::record::ServiceRecord;
+use hadr_runner::record::{DestroyedData, FaultRecord, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
@@ -17,6 +17,7 @@ use super::copies::Survival;
 use super::failure::is_lasting;
 use super::horizon::{AUTOMATIC, is_affordable};
 use super::remedy::{Remedy, ends_with_restart};
+use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
 
 /// A result that this many runs share, without exception, is not simulated again.
@@ -79,7 +80,8 @@ impl<'a> Trials<'a> {
         Trials { model, scenario, registry, cache, results: BTreeMap::new() }
     }
 
-    /// Stores in `records` what a destroyed site took with it, if it held part of a cluster.
+    /// Stores in `records` what a destroyed site took with it, if it held part of a cluster or
+    /// another fault has erased data.
     ///
     /// The surviving servers may accept writes although some data had all its replicas in that
     /// site. The disk audit counts them in a run that also wipes the site's disks.
@@ -91,24 +93,89 @@ impl<'a> Trials<'a> {
             !store.home().is_lost(is_gone) && store.home().shard_holders().any(is_gone)
         });
         let first = records.iter().find(|record| !record.faults_were_ineffective());
-        let Some(first) = first.filter(|_| is_stretched) else { return };
+        let is_weakened = failure.erases && !failure.lost_with_site.is_empty();
+        let Some(first) = first.filter(|_| is_stretched || is_weakened) else { return };
 
-        let mut wiped = self.scenario.clone();
-        let lasting = self.scenario.faults.iter().filter(|fault| is_lasting(fault));
-        for fault in lasting.filter(|fault| fault.kind == Kind::PowerLoss) {
-            let (name, kind) = (format!("{}-disks", fault.name), Kind::DiskWipe { files: None });
-            wiped.faults.push(Fault { name, kind, ..fault.clone() });
-        }
-        let last = first.faults.iter().filter_map(|fault| fault.at).max().unwrap_or(first.ended_at);
-        wiped.run.horizon =
-            last.since_start().saturating_sub(wiped.run.warm_up) + SimDuration::from_secs(1);
-
-        let destroyed = self.run(&wiped, first).into_iter().flat_map(|run| run.destroyed_data());
+        let wipes = self.power_losses(first).map(|(fault, _)| (fault, fault.target.clone()));
+        let destroyed = self.destroyed_by(wipes, first).into_iter();
         let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
         let lost = BTreeMap::from_iter(lost);
         for record in records.iter_mut().filter(|record| !record.faults_were_ineffective()) {
             record.evidence_mut().repairs.lost_with_site.clone_from(&lost);
         }
+    }
+
+    /// Stores in `records` which stores have data only on a host or rack that never returns.
+    pub(super) fn audit_lost_hosts(&self, records: &mut [Record]) {
+        if !self.model.failure.lost_with_site.is_empty() {
+            return;
+        }
+
+        let (hosts, mut audit) = (&self.scenario.topology.hosts, None);
+        for record in records {
+            // A selector would pick another host once the first has failed.
+            let lost = BTreeMap::from_iter(self.power_losses(record).flat_map(|(fault, run)| {
+                self.hosts_hit(fault, run).into_iter().map(move |host| (host, fault))
+            }));
+            let wipes = lost.iter().map(|(host, fault)| {
+                (*fault, Target { of: Group::Host(hosts[*host].name.clone()), pick: Pick::All })
+            });
+
+            let is_gone = |holder: &ProcessSpec| lost.contains_key(&holder.host);
+            let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
+            let stranded = stores.filter(|store| {
+                if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
+                    return true;
+                }
+                store.home().shard_holders().any(is_gone) && {
+                    let found =
+                        audit.get_or_insert_with(|| self.destroyed_by(wipes.clone(), record));
+                    found.iter().any(|data| data.store == store.name())
+                }
+            });
+            record.evidence_mut().repairs.stranded = stranded.map(Store::name).collect();
+        }
+    }
+
+    /// The power losses that never end, as planned and as recorded.
+    fn power_losses<'r>(
+        &self,
+        record: &'r Record,
+    ) -> impl Iterator<Item = (&'a Fault, &'r FaultRecord)> + use<'a, 'r> {
+        let faults = self.scenario.faults.iter().zip(&record.faults);
+        faults.filter(|(it, run)| it.kind == Kind::PowerLoss && is_lasting(it) && run.at.is_some())
+    }
+
+    fn hosts_hit(&self, fault: &Fault, run: &FaultRecord) -> BTreeSet<usize> {
+        let (topology, names) =
+            (&self.scenario.topology, BTreeSet::from_iter(run.target.split(' ')));
+        let named = topology.processes.iter().filter(|process| {
+            names.contains(&*process.name) || names.contains(&*topology.hosts[process.host].name)
+        });
+        let hosts = BTreeSet::from_iter(named.map(|process| process.host));
+        if hosts.is_empty() {
+            BTreeSet::from_iter(self.scenario.hosts_in(&fault.target.of))
+        } else {
+            hosts
+        }
+    }
+
+    /// What the disk audit finds in a repeat of `record` in which each fault also wipes a target.
+    fn destroyed_by(
+        &self,
+        wipes: impl Iterator<Item = (&'a Fault, Target)>,
+        record: &Record,
+    ) -> Vec<DestroyedData> {
+        let mut wiped = self.scenario.clone();
+        for (index, (fault, target)) in wipes.enumerate() {
+            let (name, kind) = (format!("lost-disks-{index}"), Kind::DiskWipe { files: None });
+            wiped.faults.push(Fault { name, kind, target, ..fault.clone() });
+        }
+
+        let last = record.faults.iter().filter_map(|it| it.at).max().unwrap_or(record.ended_at);
+        wiped.run.horizon =
+            last.since_start().saturating_sub(wiped.run.warm_up) + SimDuration::from_secs(1);
+        self.run(&wiped, record).map(|run| run.destroyed_data()).unwrap_or_default()
     }
 
     /// Tries repairs, quickest first, until every service recovers, and stores the results.

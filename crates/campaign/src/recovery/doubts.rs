@@ -1,0 +1,72 @@
+//! Finds the cases in which a copy may survive, but the run cannot show what it would restore.
+
+use hadr_core::engine::time::SimTime;
+use hadr_runner::record::{Record, ServiceRecord};
+
+use super::RecoveryModel;
+use super::copies::Survival;
+use super::failure::deletes_files;
+use super::stores::HDFS;
+
+impl RecoveryModel {
+    /// Why the RPO is unknown, whatever the clients have read back.
+    pub(super) fn doubt(
+        &self,
+        record: &Record,
+        service: &ServiceRecord,
+        survival: Survival,
+    ) -> Option<String> {
+        let (name, stranded) = (&service.name, &self.repairs(record).stranded);
+        // A service that uses only the namespace misses no blocks.
+        let stores = self.copies_of(service).stores.iter();
+        let mut needed =
+            stores.filter(|it| it.system != HDFS || it.home().shard_holders().next().is_some());
+        if needed.any(|store| stranded.contains(&store.name())) {
+            return Some(format!("the lost hardware holds the only copy of some data of {name}"));
+        }
+        if survival == Survival::Mirror && self.deleted_at(record, service).is_some() {
+            return Some(format!("the deletion may have reached the last copy that {name} has"));
+        }
+        if survival == Survival::Home
+            && service.measure.loss.is_some()
+            && self.fails_over_too_soon(record)
+        {
+            return Some(format!(
+                "the main site returns before the cold standby is ready, but the run measured the \
+                 loss of {name} after a failover"
+            ));
+        }
+        self.missing_restore(service)
+    }
+
+    /// Snapshots and the trash expire, so the result depends on when an operator turns to them.
+    pub(super) fn missing_restore(&self, service: &ServiceRecord) -> Option<String> {
+        let (deletion, copies) = (self.failure.deletion?, self.copies_of(service));
+        let is_kept = copies.snapshot.is_some() || deletion.uses_trash(copies.has_trash);
+        (is_kept && !self.failure.restores_files && self.has_missed_files(service)).then(|| {
+            format!(
+                "a snapshot or the trash may hold the deleted files of {}, but the disaster has no \
+                 hdfs-restore-written command",
+                service.name
+            )
+        })
+    }
+
+    /// When the files of `service` were first deleted.
+    pub(super) fn deleted_at(&self, record: &Record, service: &ServiceRecord) -> Option<SimTime> {
+        let deletions = self.injected(record).filter(|(fault, _)| deletes_files(fault));
+        deletions.filter_map(|(_, run)| run.at).min().filter(|_| service.name.starts_with("hdfs-"))
+    }
+
+    /// Whether a host or rack that never returns holds the only copy of some data.
+    pub fn has_stranded_data(&self, record: &Record) -> bool {
+        !self.repairs(record).stranded.is_empty()
+    }
+}
+
+/// Whether faults came at different times, so that an earlier one may have stopped the copying.
+pub(super) fn is_staggered(record: &Record) -> bool {
+    let failures = record.faults.iter().filter(|it| !["admin", "supervise"].contains(&&*it.kind));
+    let times = failures.filter_map(|fault| fault.at);
+    times.clone().min() != times.max()
+}
