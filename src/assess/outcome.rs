@@ -49,6 +49,7 @@ pub(crate) struct Outcome {
     pub(crate) rpo: Figure,
     pub(crate) split_brain_grade: u8,
     pub(crate) split_brain_measured: bool,
+    pub(crate) stale_reads_measured: bool,
     pub(crate) violated: BTreeSet<String>,
     /// Why there are no figures.
     pub(crate) not_measured: Option<String>,
@@ -143,6 +144,7 @@ impl Outcome {
             rpo: Figure::UNKNOWN,
             split_brain_grade: 0,
             split_brain_measured: false,
+            stale_reads_measured: false,
             violated: BTreeSet::new(),
             not_measured: Some(reason),
             class: FailureClass::Host,
@@ -195,6 +197,7 @@ impl Outcome {
             rpo: estimates.map(|one| one.rpo).fold(Figure::NO_WRITES, Ord::max),
             split_brain_grade: resources.map(|one| one.found.grade()).max().unwrap_or(0),
             split_brain_measured: records.iter().any(|record| !record.split_brain.is_empty()),
+            stale_reads_measured: records.iter().any(Record::measures_stale_reads),
             violated: violations.map(|violation| violation.property.to_string()).collect(),
             not_measured: None,
             class: model.class(),

@@ -54,6 +54,8 @@ pub fn table(summary: &Summary, parameters: &[&str], paint: Paint) -> String {
             page.push_str(&format!("{}\n", line.trim_end()));
         }
     }
+    let level = "RTO is the time to full recovery; runs.csv also has the service level.";
+    page.push_str(&format!("{}\n", paint.with(Ink::Faint, level)));
     page + &failovers(summary, width(&corner), paint) + &remarks(summary, paint)
 }
 

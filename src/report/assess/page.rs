@@ -123,6 +123,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
             "median": figure(outcome.headline_median),
             "full_recovery": figure(outcome.full_recovery.rto),
             "interruptions": outcome.interruptions,
+            "reads_unmeasured": outcome.split_brain_grade == 1 && !outcome.stale_reads_measured,
             "partial": outcome.partial_outage,
             "degraded": outcome.degradation.as_ref().map(wording::degraded),
             "waiting_for": some(&Vec::from_iter(&outcome.waiting_for), 2),

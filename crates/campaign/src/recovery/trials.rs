@@ -245,6 +245,7 @@ impl<'a> Trials<'a> {
         };
         let may_restart = failure.broken.is_none_or(|extent| extent.is_site_level())
             || switched_at(record).is_some()
+            || !record.exits.is_empty()
             || record.services.iter().any(is_partly_up);
 
         let remedy = |replaces_hardware, restarts_all| Remedy { replaces_hardware, restarts_all };
