@@ -131,7 +131,12 @@ impl RecoveryModel {
             let rto = |estimate: &Option<Estimate>| {
                 estimate.as_ref().map_or(Figure::UNKNOWN, |it| it.rto)
             };
-            set_rto(record, index, rto(&own), rto(&at_level));
+            // The released fields count only requests, plus any computed time.
+            let keeps_measure = computed_phases(own.as_ref()).is_empty()
+                && rto(&own) != Figure::UNBOUNDED
+                && !record.services[index].measure.damaged;
+            let strict = if keeps_measure { Figure::UNKNOWN } else { rto(&own) };
+            set_rto(record, index, strict, rto(&at_level));
 
             let restated = &restated.services[index];
             let added = computed_phases(at_level.as_ref());
