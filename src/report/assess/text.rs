@@ -175,6 +175,7 @@ impl Screen<'_> {
         order.sort_by_key(|at| {
             let outcome = &outcomes[*at];
             Reverse((
+                outcome.meets(targets) != Some(true),
                 outcome.loses_data(),
                 STALE_READS <= outcome.split_brain_grade,
                 outcome.headline.rto,
