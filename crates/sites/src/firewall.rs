@@ -14,6 +14,8 @@ use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 
+use crate::wrapper::forward_to_server;
+
 pub(super) const FIREWALL_PORT: Port = Port(2222);
 
 const RULES_FILE: FileName = FileName("firewall-rules", 0);
@@ -150,20 +152,10 @@ impl Process for Firewall {
         }
     }
 
-    fn teardown(&self) -> SimDuration {
-        self.server.teardown()
-    }
-
-    fn export_metrics(&self, scrape: &mut hadr_core::engine::metrics::Scrape) {
-        self.server.export_metrics(scrape);
-    }
+    forward_to_server!();
 
     fn lease(&self) -> SimDuration {
         self.server.lease()
-    }
-
-    fn is_on_errand(&self) -> bool {
-        self.server.is_on_errand()
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -20,6 +20,7 @@ mod second_opinion;
 mod switch;
 pub mod system;
 mod systemctl;
+mod wrapper;
 
 #[doc(hidden)]
 pub use firewall_placement::add_firewall;

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration, Wall};
 use hadr_core::history::HistoryEvent;
@@ -20,6 +19,7 @@ use super::placement::Leases;
 use super::transfer::{Progress, Transfer};
 use super::{ARBITER_PORT, LeaseId, Message, SiteLease};
 use crate::system::{LEASE_ACQUIRED, LEASE_LOST};
+use crate::wrapper::forward_to_server;
 
 /// Outside the range of any server's own tags.
 const RENEW: u32 = 0x00ff_f020;
@@ -250,13 +250,7 @@ impl Process for Holder {
         }
     }
 
-    fn teardown(&self) -> SimDuration {
-        self.server.teardown()
-    }
-
-    fn export_metrics(&self, scrape: &mut Scrape) {
-        self.server.export_metrics(scrape);
-    }
+    forward_to_server!();
 
     fn lease(&self) -> SimDuration {
         self.server.lease().max(self.leases.duration)
@@ -268,10 +262,6 @@ impl Process for Holder {
 
     fn verify_token(&self, token: u32, now: Wall) -> Option<Result<(), &'static str>> {
         self.server.verify_token(token, now)
-    }
-
-    fn is_on_errand(&self) -> bool {
-        self.server.is_on_errand()
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
