@@ -33,6 +33,7 @@ pub mod compare;
 mod compat;
 mod consequences;
 mod error;
+mod exports;
 pub mod extend;
 mod fault_coverage;
 mod files;
@@ -54,11 +55,12 @@ mod versions;
 mod warnings;
 
 pub use compare::Compare;
-#[doc(hidden)]
-pub use compat::{campaign, check, faults, measure, oracle, protocols, runner, scenario};
-pub use compat::{clients, collections, engine, history};
 pub use error::Error;
+#[doc(hidden)]
+pub use exports::{campaign, check, faults, measure, oracle, protocols, runner, scenario};
+pub use exports::{clients, engine, history};
 pub use fuzz::Fuzz;
+pub use hadr_core::collections;
 pub use hadr_runner::record::{Record, Rto, Verdict};
 pub use hadr_scenario::{Diagnostic, Scenario};
 pub use simulation::{Simulation, SimulationBuilder};

@@ -4,7 +4,7 @@ use hadr_check::{CheckReport, Design, Family};
 use hadr_import::Importer;
 pub use hadr_research::predictor;
 
-pub use crate::compat::systems::*;
+pub use crate::exports::systems::*;
 
 /// Every built-in system, in registration order. A new system goes at the end.
 pub const ALL: &[System] = &[
@@ -14,9 +14,9 @@ pub const ALL: &[System] = &[
     hadr_hms::system::SYSTEM,
     hadr_impala::system::SYSTEM,
     hadr_kudu::system::SYSTEM,
-    hadr_routing::proxy::system::SYSTEM,
-    hadr_routing::keepalived::system::SYSTEM,
-    hadr_routing::dns::system::SYSTEM,
+    hadr_sites::routing::proxy::SYSTEM,
+    hadr_sites::routing::keepalived::SYSTEM,
+    hadr_sites::routing::dns::SYSTEM,
     hadr_sites::system::SYSTEM,
     hadr_workloads::system::SYSTEM,
     hadr_yarn::system::SYSTEM,

@@ -23,7 +23,7 @@ pub mod trace;
 pub mod validate;
 pub mod years;
 
-pub use crate::compat::report::*;
+pub use crate::exports::report::*;
 
 /// Formats JSON with two-space indentation, sorted keys and a trailing newline.
 pub fn pretty(value: &serde_json::Value) -> String {

@@ -14,6 +14,7 @@ pub mod keys;
 mod lease;
 mod monitor;
 mod operator;
+pub mod routing;
 mod runbook;
 mod runbook_commands;
 mod second_opinion;

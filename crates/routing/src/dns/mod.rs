@@ -2,5 +2,5 @@
 //! records.
 
 pub mod keys;
-mod server;
+pub(crate) mod server;
 pub mod system;

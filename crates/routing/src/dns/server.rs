@@ -37,7 +37,7 @@ struct Server {
 
 /// Serves one name for servers that implement interface `I`.
 #[derive(Clone)]
-pub(super) struct NameServer<I> {
+pub struct NameServer<I> {
     port: Port,
     ttl: SimDuration,
     interval: SimDuration,
@@ -49,7 +49,7 @@ pub(super) struct NameServer<I> {
 }
 
 impl<I: Interface> NameServer<I> {
-    pub(super) fn new(
+    pub fn new(
         config: &Config,
         port: Port,
         servers: impl Iterator<Item = ProcessId>,

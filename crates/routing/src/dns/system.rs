@@ -1,27 +1,9 @@
-//! Registers the DNS name of the Metastores.
+//! The events and registry entry of DNS.
 
-use hadr_core::engine::process::Process;
-use hadr_core::model::{
-    Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System, TracepointSpec,
-};
+use hadr_core::model::{EventSpec, InterfaceSpec, KeySection, System, TracepointSpec};
 use hadr_core::rpc::resolver;
-use hadr_hms::api::{HMS_PORT, ThriftHiveMetastore};
 
 use super::keys::{self, ROUTE_53};
-use super::server::NameServer;
-
-const METASTORE: &str = "metastore";
-
-const ROLES: [RoleSpec; 1] = [RoleSpec {
-    name: "metastore-name",
-    short: "hmsdns",
-    beside: None,
-    family: "dns",
-    client: None,
-    grouped: false,
-    meaning: "DNS server that returns the address of the first healthy Metastore",
-    build: name_server,
-}];
 
 /// A server was marked unhealthy.
 pub const UNHEALTHY: EventSpec = EventSpec {
@@ -42,11 +24,11 @@ pub(super) const NAME_MOVED: TracepointSpec = TracepointSpec {
     meaning: "a DNS server switches its record to another server",
 };
 
-/// The registry entry for DNS.
-pub const SYSTEM: System = System {
+/// The registry entry for DNS, without roles.
+pub(crate) const SYSTEM: System = System {
     name: "dns",
     model_version: 3,
-    roles: &[&ROLES],
+    roles: &[],
     interfaces: &[&[InterfaceSpec {
         name: "DNS",
         kinds: &resolver::KINDS,
@@ -75,11 +57,3 @@ pub const SYSTEM: System = System {
     inspected: &[],
     companions: |_| Vec::new(),
 };
-
-fn name_server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let mut servers = build.population.of_role(METASTORE).map(|placed| placed.process).peekable();
-    if servers.peek().is_none() {
-        return Err("it requires a Metastore; add one to the scenario".to_owned());
-    }
-    Ok(Box::new(NameServer::<ThriftHiveMetastore>::new(&placed.config, HMS_PORT, servers)))
-}

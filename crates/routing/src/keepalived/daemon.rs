@@ -25,20 +25,20 @@ const CHECK_TIMEOUT: u32 = 4;
 const PREEMPTION: u32 = 5;
 
 #[derive(Clone, Debug)]
-pub(super) struct Endpoints {
+pub struct Endpoints {
     /// The virtual address.
-    pub(super) address: ProcessId,
+    pub address: ProcessId,
     /// The server that receives the address while this host is master.
-    pub(super) server: ProcessId,
+    pub server: ProcessId,
     /// The port that the check script connects to, or `None` without a script.
-    pub(super) tracked: Option<Port>,
+    pub tracked: Option<Port>,
     /// The daemons of the other hosts.
-    pub(super) peers: Vec<ProcessId>,
+    pub peers: Vec<ProcessId>,
 }
 
 /// A daemon on a director, or on the host of a server with interface `I`.
 #[derive(Clone)]
-pub(super) struct Keepalived<I> {
+pub struct Keepalived<I> {
     endpoints: Endpoints,
     instance: Instance,
     advert: SimDuration,
@@ -52,7 +52,7 @@ pub(super) struct Keepalived<I> {
 }
 
 impl<I: Interface> Keepalived<I> {
-    pub(super) fn new(config: &Config, endpoints: Endpoints) -> Keepalived<I> {
+    pub fn new(config: &Config, endpoints: Endpoints) -> Keepalived<I> {
         let settings = VrrpSettings::with_script(config, endpoints.tracked.is_some());
         Keepalived {
             endpoints,

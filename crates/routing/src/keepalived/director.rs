@@ -27,10 +27,10 @@ const CHECK_TIMEOUT: u32 = 12;
 
 /// The backends of the virtual server.
 #[derive(Clone, Debug)]
-pub(super) struct Servers {
-    pub(super) port: Port,
-    pub(super) real: Vec<ProcessId>,
-    pub(super) sorry: Option<ProcessId>,
+pub struct Servers {
+    pub port: Port,
+    pub real: Vec<ProcessId>,
+    pub sorry: Option<ProcessId>,
 }
 
 #[derive(Clone, Debug)]
@@ -43,7 +43,7 @@ struct RealServer {
 /// One `virtual_server`, and the instance of VRRP that moves its address, if there are several
 /// directors.
 #[derive(Clone)]
-pub(super) struct Director<I> {
+pub struct Director<I> {
     vrrp: Option<Keepalived<I>>,
     table: VirtualServer,
     real: Vec<RealServer>,
@@ -54,7 +54,7 @@ pub(super) struct Director<I> {
 }
 
 impl<I: Interface> Director<I> {
-    pub(super) fn new(
+    pub fn new(
         config: &Config,
         servers: Servers,
         vrrp: Option<Keepalived<I>>,

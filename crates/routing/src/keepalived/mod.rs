@@ -3,8 +3,8 @@
 
 pub mod api;
 mod checker;
-mod daemon;
-mod director;
+pub(crate) mod daemon;
+pub(crate) mod director;
 pub mod keys;
 pub mod settings;
 pub mod system;

@@ -14,10 +14,10 @@ use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
-use hadr_rdbms::api::{PATRONI_PORT, PatroniApi, RestMessage};
 
 use super::api::{HaproxyStats, STATS_PORT, StatsCommand};
 use super::keys;
+use super::probe::{AgentProbe, HealthProbe};
 use super::system::{DOWN, UP};
 
 const CHECK: u32 = 1;
@@ -51,7 +51,8 @@ impl Options {
     pub(super) fn read(
         config: &Config,
         port: Port,
-        (servers, backups): (Vec<ProcessId>, Vec<ProcessId>),
+        servers: Vec<ProcessId>,
+        backups: Vec<ProcessId>,
     ) -> Options {
         let limits = [keys::TIMEOUT_CLIENT, keys::TIMEOUT_SERVER].map(|key| config.get(key));
         Options {
@@ -79,14 +80,6 @@ struct Server {
     check: Option<(Conn, Timer)>,
 }
 
-/// An application-level health check. `evaluate` returns `None` for a message that is not yet the
-/// result.
-#[derive(Clone)]
-pub(super) struct HealthProbe<I: Interface> {
-    pub(super) request: I::Message,
-    pub(super) evaluate: fn(&I::Message) -> Option<bool>,
-}
-
 /// A proxied client connection.
 #[derive(Clone)]
 struct Session {
@@ -107,8 +100,8 @@ struct Session {
 pub(super) struct Balancer<I: Interface> {
     options: Options,
     probe: Option<HealthProbe<I>>,
-    /// For each server, the Patroni process whose REST API answers its health checks, if any.
-    patroni: Vec<Option<ProcessId>>,
+    /// For each server, the agent that answers its health checks, if any.
+    agents: Vec<Option<AgentProbe>>,
     servers: Vec<Server>,
     sessions: OrdMap<u64, Session>,
     /// Session ID by client or server connection.
@@ -124,7 +117,7 @@ impl<I: Interface> Balancer<I> {
     pub(super) fn new(
         options: Options,
         probe: Option<HealthProbe<I>>,
-        patroni: Vec<Option<ProcessId>>,
+        agents: Vec<Option<AgentProbe>>,
     ) -> Balancer<I> {
         // `srv->check.health = rise`: at first one failed check is enough.
         let server =
@@ -133,7 +126,7 @@ impl<I: Interface> Balancer<I> {
         Balancer {
             options,
             probe,
-            patroni,
+            agents,
             servers,
             sessions: OrdMap::new(),
             by_conn: OrdMap::new(),
@@ -165,23 +158,25 @@ impl<I: Interface> Balancer<I> {
     }
 
     fn check(&mut self, server: usize, ctx: &mut Ctx<'_>) {
-        let conn = match self.patroni[server] {
-            Some(patroni) => {
-                let conn = ctx.connect::<PatroniApi>(patroni, PATRONI_PORT);
-                ctx.send::<PatroniApi>(conn, RestMessage::GetPrimary);
-                conn
-            }
+        let conn = match self.agents[server] {
+            Some(agent) => (agent.send)(agent.process, ctx),
             None => ctx.connect::<I>(self.options.servers[server], self.options.port),
         };
         let timeout = ctx.arm(self.options.inter, Tag::with(CHECK_TIMEOUT, server as u64));
         self.servers[server].check = Some((conn, timeout));
     }
 
-    fn on_check_response(&mut self, server: usize, response: &I::Message, ctx: &mut Ctx<'_>) {
+    fn on_check_response(&mut self, server: usize, slot: Slot, ctx: &mut Ctx<'_>) {
+        if let Some(agent) = self.agents[server] {
+            let passed = (agent.evaluate)(slot, ctx);
+            return self.on_check_result(server, passed, ctx);
+        }
+
+        let response = ctx.take::<I>(slot);
         let (Some(probe), Some((check, _))) = (&self.probe, self.servers[server].check) else {
             return;
         };
-        match (probe.evaluate)(response) {
+        match (probe.evaluate)(&response) {
             Some(passed) => self.on_check_result(server, passed, ctx),
             None => ctx.send::<I>(check, probe.request.clone()),
         }
@@ -209,7 +204,7 @@ impl<I: Interface> Balancer<I> {
         if passed
             && self.servers[server].up
             && self.probe.is_none()
-            && self.patroni[server].is_none()
+            && self.agents[server].is_none()
         {
             let checks = Exchange::new(ctx.me(), self.options.servers[server]);
             ctx.omit_heartbeats(checks, timer, self.options.inter);
@@ -306,14 +301,7 @@ impl<I: Interface> Balancer<I> {
         let is_check = |server: &Server| server.check.is_some_and(|(check, _)| check == conn);
         if let Some(server) = self.servers.iter().position(is_check) {
             return match event {
-                ConnEvent::Message(slot) if self.patroni[server].is_some() => {
-                    let passed = ctx.take::<PatroniApi>(slot) == RestMessage::Ok;
-                    self.on_check_result(server, passed, ctx);
-                }
-                ConnEvent::Message(slot) => {
-                    let response = ctx.take::<I>(slot);
-                    self.on_check_response(server, &response, ctx);
-                }
+                ConnEvent::Message(slot) => self.on_check_response(server, slot, ctx),
                 ConnEvent::Connected if self.probe.is_none() => {
                     self.on_check_result(server, true, ctx)
                 }

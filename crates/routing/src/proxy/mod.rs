@@ -2,5 +2,7 @@
 
 pub mod api;
 mod balancer;
+pub(crate) mod builder;
 pub mod keys;
+pub(crate) mod probe;
 pub mod system;
