@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use hadr_campaign::recovery::Seconds;
 use hadr_hdfs::keys::HADR_DATANODE_STANDS_FOR;
 use hadr_runner::Record;
+use hadr_runner::internal::evidence;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
@@ -49,7 +50,7 @@ impl Scale {
 
 impl Degraded {
     pub(super) fn of(records: &[Record], scale: Scale) -> Option<Degraded> {
-        let levels = records.iter().flat_map(|record| &record.evidence().services);
+        let levels = records.iter().flat_map(|record| &evidence(record).services);
         let mut all = Vec::from_iter(levels.filter_map(|(service, level)| {
             let found = level.degradation?;
             // Only the waits for a lost DataNode become rarer in a larger cluster.

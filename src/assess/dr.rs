@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets, untested_systems};
+use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
+use hadr_campaign::internal::{add_untested_services, untested_systems};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_runner::objectives::Objectives;
@@ -158,7 +159,7 @@ pub(super) fn study(
     let others = UNTESTED_ROLES.iter().filter(|(role, _)| 0 < count(own, role));
     untested.extend(others.map(|(_, name)| name.to_string()));
     let mut assessment = compare(&designs, cluster, for_disasters(targets), simulator)?;
-    assessment.add_untested_services(&untested);
+    add_untested_services(&mut assessment, &untested);
     Ok(DrStudy {
         given,
         stored_tb,

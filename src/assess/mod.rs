@@ -14,7 +14,8 @@ mod risks;
 pub(crate) mod simulator;
 mod tuning;
 
-use hadr_campaign::assessment::{Targets, untested_systems};
+use hadr_campaign::assessment::Targets;
+use hadr_campaign::internal::untested_systems;
 use hadr_check::{CheckReport, Severity};
 
 use self::advice::Advice;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_campaign::assessment::{Samples, TargetVerdict, Targets};
 use hadr_campaign::recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
 use hadr_measure::quantile::Level;
+use hadr_runner::internal::evidence;
 use hadr_runner::record::Record;
 use serde::Serialize;
 
@@ -177,7 +178,7 @@ impl Outcome {
             false => service.clone(),
         };
 
-        let levels = || counted.iter().flat_map(|record| &record.evidence().services);
+        let levels = || counted.iter().flat_map(|record| &evidence(record).services);
         let slowest = levels().filter(|(name, _)| **name == headline.rto_service);
         let mut slowest = slowest.flat_map(|(_, level)| &level.interruptions).peekable();
         let estimates = counted.iter().flat_map(|record| model.estimates(record));

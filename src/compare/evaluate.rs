@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use hadr_campaign::assessment::{Evaluation, Study};
 use hadr_campaign::compare::{Comparison, Plan};
+use hadr_campaign::internal::{add_runs, evaluate_sequentially};
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_runner::run_cache::RunCache;
@@ -60,14 +61,14 @@ impl Grid {
             cache,
         };
 
-        let add_runs = |comparison: &mut Comparison, wanted: &[u64]| match spec.fail_if_worse[..] {
-            [] => comparison.add_runs(wanted, &mut run),
-            _ => comparison.add_runs(&self.paired(wanted), &mut run),
+        let extend = |comparison: &mut Comparison, wanted: &[u64]| match spec.fail_if_worse[..] {
+            [] => add_runs(comparison, wanted, &mut run),
+            _ => add_runs(comparison, &self.paired(wanted), &mut run),
         };
         let max_runs = spec.max_runs.filter(|_| study.may_simulate);
         let on_panic = |panicked| Error::from_panic(&panicked, spec.reproduce()).into();
         let mut evaluation =
-            study.evaluate_sequentially(&Pool::of(jobs), max_runs, add_runs, on_panic)?;
+            evaluate_sequentially(&study, &Pool::of(jobs), max_runs, extend, on_panic)?;
 
         if self.disasters.is_empty() && study.designs.iter().all(|one| one.is_architecture()) {
             evaluation.assessment.inject_command = Some(self.inject_command(spec, registry));

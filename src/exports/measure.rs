@@ -19,6 +19,9 @@ pub mod outage {
     pub use hadr_measure::outage::GoodRequest as Good;
     pub use hadr_measure::outage::*;
 }
+pub mod service_level {
+    pub use hadr_measure::service_level::{Degradation, Interruption, ServiceLevel};
+}
 pub mod split_brain {
     #[doc(hidden)]
     pub use hadr_measure::split_brain::Occurrence as Moment;

@@ -65,7 +65,7 @@ fn uses<'a>(
 pub(super) fn probe(view: &dyn View, store: &Store) -> Option<Box<dyn Probe>> {
     let group = store.group.as_deref();
     if store.role == DATANODE {
-        return hadr_hdfs::existing_data::probe(view, group);
+        return hadr_hdfs::internal::probe(view, group);
     }
     let servers = view.population().of_group(store.role, group).map(|server| server.process);
     let probe = ShardProbe::new(servers.collect(), store.access);

@@ -3,8 +3,6 @@
 //! Replication k of every cell uses seed `root + k`, so samples are paired. Tasks are ordered by
 //! replication, so an interrupted campaign keeps whole replications.
 
-use std::collections::BTreeSet;
-
 use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::objectives::Objectives;
@@ -137,42 +135,8 @@ impl Comparison {
     }
 
     /// The number of runs of each cell.
-    #[doc(hidden)]
-    pub fn run_counts(&self) -> Vec<u64> {
+    pub(crate) fn run_counts(&self) -> Vec<u64> {
         self.records.iter().map(|records| records.len() as u64).collect()
-    }
-
-    /// Continues each applicable cell with its next seeds until it has the `wanted` number of runs.
-    /// It stops early if `run` does.
-    ///
-    /// # Errors
-    /// Returns the first error from `run`.
-    #[doc(hidden)]
-    pub fn add_runs<E>(
-        &mut self,
-        wanted: &[u64],
-        mut run: impl FnMut(Plan) -> Result<Comparison, E>,
-    ) -> Result<(), E> {
-        // Cells that need the same seeds run together, and share their warm-ups.
-        let ranges = Vec::from_iter(self.run_counts().into_iter().zip(wanted.iter().copied()));
-        let batches = ranges.iter().filter(|(from, to)| (1..*to).contains(from));
-        for &(from, to) in BTreeSet::from_iter(batches) {
-            let mut cells = self.plan.cells.clone();
-            for (at, cell) in cells.iter_mut().enumerate() {
-                if ranges.get(at) != Some(&(from, to)) {
-                    cell.scenario = Err("it has enough runs".to_owned());
-                }
-            }
-
-            let batch = run(Plan { cells, root: self.plan.root + from, runs: to - from })?;
-            let reached = from + batch.plan.runs;
-            self.plan.runs = self.plan.runs.max(reached);
-            self.records.iter_mut().zip(batch.records).for_each(|(old, new)| old.extend(new));
-            if reached < to {
-                break;
-            }
-        }
-        Ok(())
     }
 
     /// The smallest number of runs of any applicable cell.

@@ -15,6 +15,7 @@ pub mod expect;
 pub mod finding;
 pub mod fuzz;
 pub mod gate;
+pub mod internal;
 pub mod layout;
 pub mod lead;
 pub mod level;

@@ -21,6 +21,7 @@ pub mod file_client;
 pub mod file_system;
 pub mod haadmin;
 mod image_transfer;
+pub mod internal;
 pub mod journal_roles;
 pub mod journalnode;
 pub mod keys;

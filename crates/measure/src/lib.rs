@@ -8,6 +8,7 @@ mod client_gaps;
 mod compat;
 pub mod evidence;
 pub mod failover;
+pub mod internal;
 pub mod interval;
 pub mod latency;
 pub mod loss;
@@ -341,38 +342,6 @@ impl Measures {
         self.services.iter_mut().for_each(|tracker| tracker.on_client_resumed(process, at));
     }
 
-    /// Leaves a client in a lost or isolated site out of the outages. Its writes still count for
-    /// data loss and split brain.
-    #[doc(hidden)]
-    pub fn client_stranded(&mut self, client: ProcessId, at: SimTime) {
-        self.stranded.insert(client);
-        self.process_ended(client, at);
-        self.silences.iter_mut().for_each(|tracker| tracker.forget(client));
-    }
-
-    /// Counts a stranded client again after its next good request.
-    #[doc(hidden)]
-    pub fn client_reconnected(&mut self, client: ProcessId) {
-        self.stranded.on_reconnected(client);
-    }
-
-    /// Counts a stranded client again at once, because no client outside its site is left.
-    #[doc(hidden)]
-    pub fn client_needed(&mut self, client: ProcessId) {
-        self.stranded.remove(client);
-    }
-
-    #[doc(hidden)]
-    pub fn is_stranded(&self, client: ProcessId) -> bool {
-        self.stranded.contains(client)
-    }
-
-    /// Returns the client's unaudited writes that were acknowledged up to `until`.
-    #[doc(hidden)]
-    pub fn unaudited_writes(&self, client: ProcessId, until: SimTime) -> Vec<OpId> {
-        self.losses.iter().flat_map(|loss| loss.unaudited(client, until)).collect()
-    }
-
     /// Records the end of a fault. This is not an onset, but it restarts the stability window.
     pub fn fault_healed(&mut self, at: SimTime) {
         self.last_disturbance = self.last_disturbance.max(Some(at));
@@ -429,17 +398,6 @@ impl Measures {
     /// Returns the service's current latency threshold for an outage.
     pub fn latency_threshold(&self, service: ServiceName) -> Option<SimDuration> {
         self.services.get(service.0 as usize).map(outage::Tracker::threshold)
-    }
-
-    /// Measures a service against the service level.
-    #[doc(hidden)]
-    pub fn service_level(
-        &self,
-        service: ServiceName,
-        run: &service_level::Circumstances,
-        end: SimTime,
-    ) -> service_level::ServiceLevel {
-        self.services[service.0 as usize].clone().service_level(run, end)
     }
 
     /// Returns the results. Ongoing outages are censored when the load stopped, or otherwise at

@@ -10,6 +10,7 @@ mod compat;
 pub mod copies;
 mod deadline;
 mod formats;
+pub mod internal;
 mod invariants;
 pub mod log;
 mod members;

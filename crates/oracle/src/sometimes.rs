@@ -72,8 +72,7 @@ pub struct Reached {
     goals: OrdSet<&'static str>,
     events: OrdSet<EventName>,
     /// Carried for `Record::evidence`, because the released `Record` cannot gain a field.
-    #[doc(hidden)]
-    pub evidence: hadr_measure::evidence::Evidence,
+    pub(crate) evidence: hadr_measure::evidence::Evidence,
 }
 
 impl Reached {

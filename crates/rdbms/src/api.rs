@@ -4,7 +4,7 @@
 //! `group_replication_force_members`.
 
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::process::{Gate, Interface, Port, Tag};
+use hadr_core::engine::process::{Gate, Interface, Port};
 use hadr_core::engine::time::SimDuration;
 
 pub use super::instances::{Instances, QueryResult};
@@ -17,10 +17,6 @@ pub use crate::patroni::wire::{PATRONI_PORT, PatroniApi, RestMessage};
 pub const MYSQL_PORT: Port = Port(3306);
 /// Opens when a server begins to accept writes.
 pub const WRITABLE: Gate = Gate::named("database/writable");
-
-/// The timer with which an agent in front of a server starts a promotion that it has held back.
-#[doc(hidden)]
-pub const DELAYED_PROMOTION: Tag = Tag::new(super::server::PROMOTE);
 
 /// An operator's client on the server's host.
 pub struct DatabaseConsole;

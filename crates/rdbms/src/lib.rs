@@ -16,6 +16,7 @@ mod connection_limit;
 pub mod existing_data;
 mod group;
 mod instances;
+pub mod internal;
 pub mod jdbc;
 pub mod keys;
 mod masterha;

@@ -5,13 +5,14 @@
 
 use hadr_measure::evidence::Evidence;
 use hadr_measure::service_level::ServiceLevel;
+use hadr_oracle::internal::{carried, carried_mut};
 use hadr_oracle::sometimes::Reached;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::record::{Record, ServiceRecord};
 
 pub(crate) fn serialize<S: Serializer>(reached: &Reached, to: S) -> Result<S::Ok, S::Error> {
-    reached.evidence.serialize(to)
+    carried(reached).serialize(to)
 }
 
 pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Reached, D::Error> {
@@ -20,23 +21,22 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Reached,
 
 fn carrying(evidence: Evidence) -> Reached {
     let mut reached = Reached::default();
-    reached.evidence = evidence;
+    *carried_mut(&mut reached) = evidence;
     reached
 }
 
 impl Record {
     /// The service levels, and what the run left untested.
-    pub const fn evidence(&self) -> &Evidence {
-        &self.reached.evidence
+    pub(crate) const fn evidence(&self) -> &Evidence {
+        carried(&self.reached)
     }
 
-    #[doc(hidden)]
-    pub const fn evidence_mut(&mut self) -> &mut Evidence {
-        &mut self.reached.evidence
+    pub(crate) const fn evidence_mut(&mut self) -> &mut Evidence {
+        carried_mut(&mut self.reached)
     }
 
-    pub(crate) fn without_coverage(self) -> Record {
-        Record { reached: carrying(self.reached.evidence), ..self }
+    pub(crate) fn without_coverage(mut self) -> Record {
+        Record { reached: carrying(std::mem::take(self.evidence_mut())), ..self }
     }
 
     /// When the service was down or degraded. In a run that an earlier release stored, every slow

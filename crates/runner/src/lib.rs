@@ -19,6 +19,7 @@ mod harms;
 mod history_log;
 mod hypothetical;
 mod injector;
+pub mod internal;
 pub mod lineage;
 pub mod livelock;
 pub mod monitor;

@@ -6,6 +6,7 @@ use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{EventName, ServiceName};
+use hadr_measure::internal::{service_level, set_level_phases};
 use hadr_measure::service_level::{Bypass, Circumstances, ServiceLevel};
 
 use crate::critical_path::PathAnalyser;
@@ -43,7 +44,7 @@ impl Session {
                 continue;
             };
             let run = self.circumstances(name, record);
-            let mut level = self.measures.service_level(id, &run, record.ended_at);
+            let mut level = service_level(&self.measures, id, &run, record.ended_at);
 
             let service = &mut record.services[index];
             for (from, to) in self.periods_without_clients(name, record.ended_at) {
@@ -61,7 +62,8 @@ impl Session {
                 }
             }
             let phases = self.interruption_phases(service, &level).into_iter();
-            level.phases = phases.map(|phase| (phase.name, phase.span, phase.parts)).collect();
+            let phases = phases.map(|phase| (phase.name, phase.span, phase.parts));
+            set_level_phases(&mut level, phases.collect());
 
             let changes = record.faults.iter().flat_map(|fault| [fault.at, fault.until]);
             level.recurs = service.measure.rto.censored()

@@ -1,6 +1,7 @@
 //! Restates a record at the service level, so that one set of statistics serves both levels.
 
 use hadr_core::engine::time::SimDuration;
+use hadr_measure::internal::level_phases;
 use hadr_measure::service_level::{Interruption, ServiceLevel};
 
 use crate::record::{Outage, Phase, Record, Rto, ServiceRecord};
@@ -25,8 +26,11 @@ impl Record {
 
 fn restate(service: &mut ServiceRecord, level: &ServiceLevel) {
     if level.rto() != service.measure.rto {
-        let own =
-            level.phases.iter().cloned().map(|(name, span, parts)| Phase { name, span, parts });
+        let own = level_phases(level).iter().cloned().map(|(name, span, parts)| Phase {
+            name,
+            span,
+            parts,
+        });
         service.phases = own.collect();
     }
 

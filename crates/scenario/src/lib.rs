@@ -13,6 +13,7 @@ pub mod disk_space;
 mod fault_space;
 #[doc(hidden)]
 pub mod ignored;
+pub mod internal;
 mod leader;
 mod mode;
 pub mod model;

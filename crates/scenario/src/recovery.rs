@@ -23,7 +23,7 @@ pub(crate) const REBUILD_SITE: &str = "recovery.rebuild-site-ns";
 pub(crate) const PROVISION: &str = "recovery.provision-ns";
 pub(crate) const COLD_SITE: &str = "recovery.cold-site";
 pub(crate) const OBJECT_STORAGE: &str = "recovery.object-storage";
-const ALL: [&str; 15] = [
+pub(crate) const ALL: [&str; 15] = [
     STORED,
     WRITTEN,
     REPLICATION_RATE,
@@ -110,12 +110,6 @@ impl Scenario {
     /// The times of manual recovery, with defaults applied.
     pub fn recovery(&self) -> Recovery {
         self.recovery_with(&LeadTimes::default())
-    }
-
-    /// Removes both tables, which change no simulated event.
-    #[doc(hidden)]
-    pub fn clear_computed_inputs(&mut self) {
-        self.sizes.retain(|name, _| !ALL.contains(&name.as_str()));
     }
 
     /// The times of manual recovery, with the defaults of a prices file.

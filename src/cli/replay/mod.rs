@@ -9,6 +9,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, Parser};
+use hadr_campaign::internal::add_runs;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch, Watched};
@@ -222,7 +223,7 @@ fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Re
     if let Some(limit) = saved.max_runs {
         let counts = cells.iter().map(|cell| cell["runs"].as_array().map_or(0, Vec::len) as u64);
         let counts = Vec::from_iter(counts.map(|count| count.min(limit)));
-        comparison.add_runs(&counts, |plan| saved.run_batch(plan, &grid, &registry, None))?;
+        add_runs(&mut comparison, &counts, |plan| saved.run_batch(plan, &grid, &registry, None))?;
     }
 
     let found = hex(comparison.digest_of_digests());

@@ -2,6 +2,7 @@
 
 use hadr_campaign::compare::{Cell, Comparison};
 use hadr_core::engine::time::SimDuration;
+use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, Rto, ServiceRecord};
 
 use crate::report::hypothetical::Hypothetical;
@@ -96,7 +97,7 @@ fn text(span: Option<SimDuration>) -> String {
 
 /// Empty for a run that an earlier release stored.
 fn service_level(record: &Record, service: &ServiceRecord) -> [String; 9] {
-    let Some(level) = record.evidence().services.get(&service.name) else {
+    let Some(level) = evidence(record).services.get(&service.name) else {
         return Default::default();
     };
     [

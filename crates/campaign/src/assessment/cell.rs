@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::Level;
 use hadr_runner::Record;
+use hadr_runner::internal::evidence;
 use hadr_scenario::model::Measure;
 use serde::Serialize;
 
@@ -116,7 +117,7 @@ impl<'a> Estimated<'a> {
     fn longest_only(mut self) -> Estimated<'a> {
         for (run, estimates) in &mut self.0 {
             for Estimate { service, rto, .. } in estimates {
-                let level = run.evidence().services.get(service).filter(|level| !level.is_down());
+                let level = evidence(run).services.get(service).filter(|level| !level.is_down());
                 let further = level.map(further_interruptions).unwrap_or_default();
                 rto.s = rto.s.map(|sum| Seconds(sum.0.saturating_sub(further.0)));
             }
@@ -242,7 +243,7 @@ pub(super) fn describe(
     let service = |name: &str| {
         let samples = if targets.full_recovery { &strict } else { &summed }.samples(Some(name));
         let own = measured().filter(|service| service.name == name);
-        let levels = counted_runs(records).filter_map(|run| run.evidence().services.get(name));
+        let levels = counted_runs(records).filter_map(|run| evidence(run).services.get(name));
         ServiceFigures {
             rto: strict.p95_rto(Some(name)),
             rpo: samples.rpo.worst(),

@@ -130,68 +130,65 @@ fn service_summary(mut extended: Comparison, prolonged: Vec<CellRuns>, inputs: &
     summary
 }
 
+/// Like [`Study::evaluate`], but with `max_runs` it first adds runs to the cells that decide the
+/// recommendation. `add_runs` receives the number that each cell needs, and adds fewer to stop.
+///
+/// # Errors
+/// Returns the error of `add_runs`, or that which `on_panic` makes of a panic.
+pub fn evaluate_sequentially<E>(
+    study: &Study<'_>,
+    pool: &Pool<'_>,
+    max_runs: Option<u64>,
+    mut add_runs: impl FnMut(&mut Comparison, &[u64]) -> Result<(), E>,
+    on_panic: impl Fn(Panicked) -> E,
+) -> Result<Evaluation, E> {
+    let plan = &study.comparison.plan;
+    let latencies = pool.run(study.designs.len(), |at| {
+        let measure = || study.cache.write_latencies(study.designs[at], &study.registry, plan.root);
+        if study.may_simulate { measure() } else { WriteLatencies::default() }
+    });
+    let latencies = latencies.map_err(&on_panic)?;
+
+    let (mut inputs, mut simulated) = (study.inputs(), study.comparison.clone());
+    let empty = Comparison::of(plan.clone(), Vec::new());
+    let prolonged = vec![CellRuns::default(); plan.cells.len()];
+    let mut runs = Runs { prolonged, extended: empty.clone(), completed: empty };
+    let mut is_stopped = false;
+    let (observed, cells) = loop {
+        study.take_new_runs(&simulated, &mut runs, &mut inputs, pool).map_err(&on_panic)?;
+        let designs = study.designs.iter().zip(&latencies);
+        let observed = Vec::from_iter(
+            designs.map(|(one, latency)| study.observe(one, latency, &inputs, &runs)),
+        );
+        let cells = study.cells(&inputs, &runs, cell::assess);
+        let interim = study.assess(&inputs, cells, &observed, max_runs);
+
+        let wanted = sampling::next_counts(&interim, &simulated.run_counts());
+        let Some(wanted) = wanted.filter(|_| !is_stopped) else {
+            break (observed, interim.cells);
+        };
+        add_runs(&mut simulated, &wanted)?;
+        is_stopped = simulated.run_counts().iter().zip(&wanted).any(|(has, needs)| has < needs);
+    };
+
+    let vary = |inputs: &Inputs| {
+        let changed = inputs.are_models_changed.then(|| study.cells(inputs, &runs, cell::assess));
+        study.assess(inputs, changed.unwrap_or_else(|| cells.clone()), &observed, None)
+    };
+    let described = study.cells(&inputs, &runs, cell::describe);
+    let mut assessment = study.assess(&inputs, described, &observed, max_runs);
+    assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, vary);
+    assessment.assumptions = assumptions::list(study, &inputs, &assessment);
+    Ok(study.summarise(assessment, simulated, runs, &inputs, &latencies))
+}
+
 impl Study<'_> {
     /// Runs each design once without faults, repeats runs that were cut short, and assesses them.
     ///
     /// # Errors
     /// Returns the panic of one of those runs.
     pub fn evaluate(&self, pool: &Pool<'_>) -> Result<Evaluation, Panicked> {
-        self.evaluate_sequentially(pool, None, |_, _| Ok(()), |panicked| panicked)
-    }
-
-    /// Like [`Self::evaluate`], but with `max_runs` it first adds runs to the cells that decide the
-    /// recommendation. `add_runs` receives the number that each cell needs, and adds fewer to stop.
-    ///
-    /// # Errors
-    /// Returns the error of `add_runs`, or that which `on_panic` makes of a panic.
-    #[doc(hidden)]
-    pub fn evaluate_sequentially<E>(
-        &self,
-        pool: &Pool<'_>,
-        max_runs: Option<u64>,
-        mut add_runs: impl FnMut(&mut Comparison, &[u64]) -> Result<(), E>,
-        on_panic: impl Fn(Panicked) -> E,
-    ) -> Result<Evaluation, E> {
-        let plan = &self.comparison.plan;
-        let latencies = pool.run(self.designs.len(), |at| {
-            let measure =
-                || self.cache.write_latencies(self.designs[at], &self.registry, plan.root);
-            if self.may_simulate { measure() } else { WriteLatencies::default() }
-        });
-        let latencies = latencies.map_err(&on_panic)?;
-
-        let (mut inputs, mut simulated) = (self.inputs(), self.comparison.clone());
-        let empty = Comparison::of(plan.clone(), Vec::new());
-        let prolonged = vec![CellRuns::default(); plan.cells.len()];
-        let mut runs = Runs { prolonged, extended: empty.clone(), completed: empty };
-        let mut is_stopped = false;
-        let (observed, cells) = loop {
-            self.take_new_runs(&simulated, &mut runs, &mut inputs, pool).map_err(&on_panic)?;
-            let designs = self.designs.iter().zip(&latencies);
-            let observed = Vec::from_iter(
-                designs.map(|(one, latency)| self.observe(one, latency, &inputs, &runs)),
-            );
-            let cells = self.cells(&inputs, &runs, cell::assess);
-            let interim = self.assess(&inputs, cells, &observed, max_runs);
-
-            let wanted = sampling::next_counts(&interim, &simulated.run_counts());
-            let Some(wanted) = wanted.filter(|_| !is_stopped) else {
-                break (observed, interim.cells);
-            };
-            add_runs(&mut simulated, &wanted)?;
-            is_stopped = simulated.run_counts().iter().zip(&wanted).any(|(has, needs)| has < needs);
-        };
-
-        let vary = |inputs: &Inputs| {
-            let changed =
-                inputs.are_models_changed.then(|| self.cells(inputs, &runs, cell::assess));
-            self.assess(inputs, changed.unwrap_or_else(|| cells.clone()), &observed, None)
-        };
-        let described = self.cells(&inputs, &runs, cell::describe);
-        let mut assessment = self.assess(&inputs, described, &observed, max_runs);
-        assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, vary);
-        assessment.assumptions = assumptions::list(self, &inputs, &assessment);
-        Ok(self.summarise(assessment, simulated, runs, &inputs, &latencies))
+        evaluate_sequentially(self, pool, None, |_, _| Ok(()), |panicked| panicked)
     }
 
     /// Adds the statistics that agree with `assessment`.

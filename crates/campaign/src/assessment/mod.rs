@@ -8,19 +8,19 @@ mod assumptions;
 mod cell;
 mod confidence;
 mod design;
-mod evaluate;
+pub(crate) mod evaluate;
 mod from_summary;
 mod headline;
 mod impact;
 mod misses;
 mod recommend;
-mod sampling;
+pub(crate) mod sampling;
 mod sensitivity;
 mod split_brain;
 mod targets;
 mod tier;
 mod trade_off;
-mod untested;
+pub(crate) mod untested;
 mod verdict;
 
 use serde::Serialize;
@@ -39,7 +39,6 @@ pub use self::split_brain::{Mitigation, SplitBrainRisk};
 pub use self::targets::{ClassTargets, Targets};
 pub use self::tier::TierScale;
 pub use self::trade_off::{Change, CostStep};
-pub use self::untested::untested_systems;
 pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
 use crate::gate::{Gate, GateOutcome};
 use crate::recovery::FailureClass;
@@ -74,16 +73,6 @@ impl Assessment {
     pub fn cells_of(&self, design: &str) -> impl Iterator<Item = &CellAssessment> + Clone {
         let own = self.cells.iter().filter(move |cell| cell.architecture == design);
         own.filter(|cell| cell.status != CellStatus::NotApplicable)
-    }
-
-    /// Names services that no design was tested on. They prevent an overall pass.
-    pub fn add_untested_services(&mut self, services: &[String]) {
-        for design in &mut self.designs {
-            design.untested_services.retain(|known| !services.contains(known));
-            design.untested_services.extend_from_slice(services);
-        }
-        let max_runs = self.recommendation.as_ref().and_then(|answer| answer.max_runs);
-        self.recommendation = recommend::answer(self, max_runs);
     }
 
     /// Whether some design meets the targets: `None` if the runs cannot tell, and `Some(true)` if

@@ -3,8 +3,11 @@
 //! Designs are examined from the cheapest up, until one meets the targets. The choice depends only
 //! on finished runs, so it is the same for any number of threads or shards.
 
+use std::collections::BTreeSet;
+
 use super::recommend::Scope;
 use super::{Answer, Assessment, CellAssessment, CellStatus, TargetVerdict};
+use crate::compare::{Comparison, Plan};
 
 const BATCH: u64 = 10;
 
@@ -54,4 +57,36 @@ fn deciding_cells(
         }));
         (!open.is_empty() && open.iter().all(|&at| has_budget(at))).then_some(open)
     })
+}
+
+/// Continues each applicable cell with its next seeds until it has the `wanted` number of runs.
+/// It stops early if `run` does.
+///
+/// # Errors
+/// Returns the first error from `run`.
+pub fn add_runs<E>(
+    comparison: &mut Comparison,
+    wanted: &[u64],
+    mut run: impl FnMut(Plan) -> Result<Comparison, E>,
+) -> Result<(), E> {
+    // Cells that need the same seeds run together, and share their warm-ups.
+    let ranges = Vec::from_iter(comparison.run_counts().into_iter().zip(wanted.iter().copied()));
+    let batches = ranges.iter().filter(|(from, to)| (1..*to).contains(from));
+    for &(from, to) in BTreeSet::from_iter(batches) {
+        let mut cells = comparison.plan.cells.clone();
+        for (at, cell) in cells.iter_mut().enumerate() {
+            if ranges.get(at) != Some(&(from, to)) {
+                cell.scenario = Err("it has enough runs".to_owned());
+            }
+        }
+
+        let batch = run(Plan { cells, root: comparison.plan.root + from, runs: to - from })?;
+        let reached = from + batch.plan.runs;
+        comparison.plan.runs = comparison.plan.runs.max(reached);
+        comparison.records.iter_mut().zip(batch.records).for_each(|(old, new)| old.extend(new));
+        if reached < to {
+            break;
+        }
+    }
+    Ok(())
 }

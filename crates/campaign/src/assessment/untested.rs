@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use hadr_scenario::Scenario;
 
+use super::{Assessment, recommend};
+
 /// A system that users call, a role that only it has, and the prefixes of the services that depend
 /// on it. ZooKeeper, databases and the like are tested through these systems.
 const SYSTEMS: [(&str, &str, &[&str]); 10] = [
@@ -40,8 +42,17 @@ pub(super) fn services_of(design: &Scenario, alternatives: &[&Scenario]) -> Vec<
 }
 
 /// The systems of `cluster` on which no workload of `tested` depends.
-#[doc(hidden)]
 pub fn untested_systems(cluster: &Scenario, tested: &Scenario) -> Vec<String> {
     let workload = Scenario { loads: tested.loads.clone(), ..cluster.clone() };
     services_of(&workload, &[])
+}
+
+/// Names services that no design was tested on. They prevent an overall pass.
+pub fn add_untested_services(assessment: &mut Assessment, services: &[String]) {
+    for design in &mut assessment.designs {
+        design.untested_services.retain(|known| !services.contains(known));
+        design.untested_services.extend_from_slice(services);
+    }
+    let max_runs = assessment.recommendation.as_ref().and_then(|answer| answer.max_runs);
+    assessment.recommendation = recommend::answer(assessment, max_runs);
 }

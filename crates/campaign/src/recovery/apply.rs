@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_measure::internal::set_level_phases;
 use hadr_measure::service_level::ServiceLevel;
+use hadr_runner::internal::evidence_mut;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::{Outage, Phase, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_runner::write_latency::WriteLatencies;
@@ -97,8 +99,7 @@ fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
     let (service, fault_at) = (&record.services[index], first_fault_at(record));
     let (name, measure) = (service.name.clone(), measure_with(record, service, own));
     record.services[index].measure = measure;
-    if let Some((level, rto)) = record.evidence_mut().services.get_mut(&name).zip(as_rto(at_level))
-    {
+    if let Some((level, rto)) = evidence_mut(record).services.get_mut(&name).zip(as_rto(at_level)) {
         set_downtime(level, rto, fault_at);
     }
 }
@@ -140,12 +141,12 @@ impl RecoveryModel {
 
             let restated = &restated.services[index];
             let added = computed_phases(at_level.as_ref());
-            let level = record.evidence_mut().services.get_mut(&restated.name);
+            let level = evidence_mut(record).services.get_mut(&restated.name);
             if let Some(level) = level.filter(|_| !added.is_empty()) {
                 let longest =
                     restated.phases.iter().filter(|it| it.name != Record::OTHER_INTERRUPTIONS);
-                level.phases =
-                    longest.cloned().chain(added).map(|it| (it.name, it.span, it.parts)).collect();
+                let phases = longest.cloned().chain(added).map(|it| (it.name, it.span, it.parts));
+                set_level_phases(level, phases.collect());
             }
 
             let (service, Some(estimate)) = (&mut record.services[index], own) else { continue };

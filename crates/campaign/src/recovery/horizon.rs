@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_runner::internal::evidence;
 use hadr_runner::record::ServiceRecord;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
@@ -142,13 +143,13 @@ impl RecoveryModel {
         repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
     ) {
         let is_pending = |record: &Record| {
-            !record.evidence().pending.is_empty() && self.surviving(record).next().is_some()
+            !evidence(record).pending.is_empty() && self.surviving(record).next().is_some()
         };
         for record in records {
             for _ in 0..CONSEQUENCES_MAX {
                 // The service must also have time to recover from the consequence.
                 let horizon =
-                    record.evidence().horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
+                    evidence(record).horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
                 let horizon = horizon.filter(|it| is_pending(record) && is_affordable(record, *it));
                 let Some(repeated) = horizon.and_then(|it| repeat(record, it)) else { break };
                 *record = repeated;

@@ -24,6 +24,7 @@ use hadr_core::model::Registry;
 use hadr_faults::Fault;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
+use hadr_runner::internal::evidence;
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -125,13 +126,13 @@ fn first_fault_at(record: &Record) -> SimTime {
 
 /// Whether the run ended in an outage. Servers can report one that no request has met.
 fn is_unrecovered(record: &Record, service: &ServiceRecord) -> bool {
-    let level = record.evidence().services.get(&service.name);
+    let level = evidence(record).services.get(&service.name);
     service.measure.rto.censored() || level.is_some_and(ServiceLevel::is_down)
 }
 
 /// Whether `service` is stated as [`Record::at_service_level`] states it.
 fn is_at_service_level(record: &Record, service: &ServiceRecord) -> bool {
-    record.evidence().services.get(&service.name).is_some_and(|level| {
+    evidence(record).services.get(&service.name).is_some_and(|level| {
         let outages = service.measure.outages.iter().map(|outage| (outage.from, outage.to));
         level.downtime() == service.measure.rto
             && outages.eq(level.interruptions.iter().map(|one| (one.from, one.to)))
@@ -215,7 +216,7 @@ impl RecoveryModel {
         if !is_cut_short && record.lineage.is_empty() {
             trials.try_repairs(&mut record);
         }
-        RecoveryModel { is_cut_short, repairs: Some(record.evidence().repairs.clone()), ..model }
+        RecoveryModel { is_cut_short, repairs: Some(evidence(&record).repairs.clone()), ..model }
     }
 
     pub const fn class(&self) -> FailureClass {
@@ -279,7 +280,7 @@ impl RecoveryModel {
     }
 
     fn repairs<'a>(&'a self, record: &'a Record) -> &'a Repairs {
-        self.repairs.as_ref().unwrap_or(&record.evidence().repairs)
+        self.repairs.as_ref().unwrap_or(&evidence(record).repairs)
     }
 
     /// The NameNode without a standby that lost its host or disk.

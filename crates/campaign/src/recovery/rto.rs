@@ -2,6 +2,7 @@
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::repair::Trial;
+use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::copies::{ALL_PPM, FILE_READ, Survival};
@@ -75,8 +76,7 @@ impl RecoveryModel {
             phases
         } else {
             // Full recovery also waits for data that no request needed.
-            let unnoticed = record
-                .evidence()
+            let unnoticed = evidence(record)
                 .services
                 .get(&service.name)
                 .and_then(|level| level.unnoticed_outage());

@@ -7,6 +7,7 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::{Fault, Group, Kind, Pick, Target};
 use hadr_measure::repair::{Repairs, Trial};
+use hadr_runner::internal::evidence_mut;
 use hadr_runner::record::{DestroyedData, FaultRecord, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
@@ -101,7 +102,7 @@ impl<'a> Trials<'a> {
         let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
         let lost = BTreeMap::from_iter(lost);
         for record in records.iter_mut().filter(|record| !record.faults_were_ineffective()) {
-            record.evidence_mut().repairs.lost_with_site.clone_from(&lost);
+            evidence_mut(record).repairs.lost_with_site.clone_from(&lost);
         }
     }
 
@@ -133,7 +134,7 @@ impl<'a> Trials<'a> {
                     found.iter().any(|data| data.store == store.name())
                 }
             });
-            record.evidence_mut().repairs.stranded = stranded.map(Store::name).collect();
+            evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
         }
     }
 
@@ -200,7 +201,7 @@ impl<'a> Trials<'a> {
                 self.results.entry((remedy, symptom.clone())).or_default().push(trial.clone());
 
                 let Repairs { service_level, full_recovery, .. } =
-                    &mut record.evidence_mut().repairs;
+                    &mut evidence_mut(record).repairs;
                 let is_open = trial.recovered_after.is_none();
                 let trials = if symptom.is_down { service_level } else { full_recovery };
                 trials.insert(symptom.service.clone(), trial);

@@ -2,10 +2,9 @@
 
 mod blocks;
 mod loss_probability;
-mod reachable;
+pub(crate) mod reachable;
 
 use hadr_core::model::existing_data::{Cluster, DataAudit, Tally};
-pub use reachable::probe;
 
 use crate::datanode_roles::{DATANODE, NAMENODE};
 use crate::distcp::HADR_DISTCP_SOURCE;

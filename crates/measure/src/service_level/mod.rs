@@ -78,7 +78,7 @@ pub struct Circumstances {
 }
 
 /// The name, duration and parts of a phase on the critical path.
-type PhaseFields = (String, SimDuration, Vec<(String, SimDuration)>);
+pub(crate) type PhaseFields = (String, SimDuration, Vec<(String, SimDuration)>);
 
 /// One service in one run, measured against the service level.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,8 +95,7 @@ pub struct ServiceLevel {
     /// What the service was waiting for when the run ended, if it was down.
     pub waiting_for: Vec<String>,
     /// Of the longest interruption, if they differ from those of full recovery.
-    #[doc(hidden)]
-    pub phases: Vec<PhaseFields>,
+    pub(crate) phases: Vec<PhaseFields>,
 }
 
 impl ServiceLevel {

@@ -4,6 +4,7 @@ use std::fmt;
 
 use hadr_core::engine::digest::Digest;
 use hadr_scenario::Scenario;
+use hadr_scenario::internal::clear_computed_inputs;
 use hadr_scenario::redact::{Redactor, redact_fault};
 
 /// A 128-bit hash, displayed as 32 hexadecimal digits.
@@ -47,6 +48,6 @@ impl fmt::Display for Key {
 pub(super) fn simulated_part(scenario: &Scenario) -> Scenario {
     let (name, about, hash, objectives, expect) = Default::default();
     let mut simulated = Scenario { name, about, hash, objectives, expect, ..scenario.clone() };
-    simulated.clear_computed_inputs();
+    clear_computed_inputs(&mut simulated);
     simulated
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::SimTime;
 use hadr_measure::Measured;
+use hadr_measure::internal::is_stranded;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_oracle::Gap;
 use hadr_status::{Outlook, ProcessState, View, Wait, inspector};
@@ -53,7 +54,7 @@ impl Session {
         for client in self.population.all() {
             if client.load.as_ref().is_some_and(|load| load.service == service)
                 && view.state(client.process) == ProcessState::Running
-                && !self.measures.is_stranded(client.process)
+                && !is_stranded(&self.measures, client.process)
             {
                 for wait in inspector.waits(&view, client, &periods.shortfalls) {
                     if !waits.contains(&wait) {

@@ -11,9 +11,8 @@ use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration, Wall};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
-use hadr_rdbms::api::{
-    DELAYED_PROMOTION, DatabaseCommand, DatabaseConsole, MySql, Packet, Reply, Statement,
-};
+use hadr_rdbms::api::{DatabaseCommand, DatabaseConsole, MySql, Packet, Reply, Statement};
+use hadr_rdbms::internal::DELAYED_PROMOTION;
 
 use super::placement::Leases;
 use super::transfer::{Progress, Transfer};

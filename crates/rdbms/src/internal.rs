@@ -1,0 +1,6 @@
+//! For the other crates of this workspace. `hadr` does not export it.
+
+use hadr_core::engine::process::Tag;
+
+/// The timer with which an agent in front of a server starts a promotion that it has held back.
+pub const DELAYED_PROMOTION: Tag = Tag::new(crate::server::PROMOTE);
