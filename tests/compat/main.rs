@@ -1,10 +1,17 @@
-//! Programs written against release 0.1.0 still compile.
+//! Programs written against releases 0.1.0 and 0.2.0 still compile.
 //!
-//! `examples/` is an unchanged copy of the examples of that release. Do not edit it.
+//! `paths.rs` and `examples/` are those of 0.1.0, and each later release has a folder. The examples
+//! are unchanged copies. Do not edit them.
 #![expect(deprecated, reason = "these programs use the released names")]
 #![expect(dead_code, reason = "the examples are compiled, not run")]
 
+/// Compiles if each type has these methods and constants.
+macro_rules! methods {
+    ($($type:ty: $($name:ident)*;)*) => { const _: () = { $($(let _ = &<$type>::$name;)*)* }; };
+}
+
 mod paths;
+mod release_0_2;
 
 #[path = "examples/flow_resumes.rs"]
 mod flow_resumes;

@@ -1139,10 +1139,6 @@ use hadr::systems::{
     rdbms as _, sites as _, zookeeper as _,
 };
 
-macro_rules! methods {
-($($type:ty: $($name:ident)*;)*) => { const _: () = { $($(let _ = &<$type>::$name;)*)* }; };
-}
-
 methods! {
     hadr::campaign::choice::Decision: unseen;
     hadr::campaign::choice::Why: name;

@@ -1,5 +1,6 @@
 //! Repository checks that neither the compiler nor clippy makes.
 
+mod exports;
 mod links;
 mod names;
 mod properties;
