@@ -6,12 +6,13 @@ use std::path::{Path, PathBuf};
 
 use hadr_import::{ENTRIES_MAX, FolderReader};
 
-use crate::files::Disk;
-use crate::report::assess;
+use crate::files::authorship::{Content, Kind};
+use crate::files::{Disk, guard};
+use crate::report::assess::fragments;
 
 impl FolderReader for Disk {
-    /// Follows symbolic links, and omits hidden entries, devices and pipes. An entry that cannot be
-    /// examined is listed, so that it is reported when it is read.
+    /// Follows symbolic links, and omits hidden entries, devices, pipes and hadr's outputs. An
+    /// entry that cannot be examined is listed, so that it is reported when it is read.
     fn files_below(&self, path: &str) -> Result<Option<Vec<(String, u64)>>, String> {
         if !Path::new(path).is_dir() {
             return Ok(None);
@@ -21,9 +22,8 @@ impl FolderReader for Disk {
         while let Some(next) = pending.pop_front() {
             let name = next.strip_prefix(".").unwrap_or(&next).to_string_lossy().into_owned();
             match next.metadata() {
+                Ok(metadata) if metadata.is_file() && is_output(&next) => {}
                 Ok(metadata) if metadata.is_file() => files.push((name, metadata.len())),
-                // The fragments that `hadr assess` suggests are not the cluster's configuration.
-                Ok(_) if 0 < count && assess::FILES.iter().all(|it| next.join(it).is_file()) => {}
                 Ok(metadata) if metadata.is_dir() && visited.insert(next.canonicalize().ok()) => {
                     match entries(&next) {
                         Ok(entries) => {
@@ -49,6 +49,18 @@ impl FolderReader for Disk {
 
 fn entries(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     folder.read_dir()?.take(ENTRIES_MAX + 1).map(|entry| Ok(entry?.path())).collect()
+}
+
+/// Results and suggested fragments are not the cluster's configuration.
+fn is_output(path: &Path) -> bool {
+    let is_fragment = fragments::FILES.iter().any(|(_, name)| path.ends_with(name));
+    is_fragment
+        || match Content::at(path) {
+            Content::Nothing | Content::Own(Kind::Scenario) => guard::is_reserved(path),
+            // Under another name, it has been pasted at the top of a real file.
+            Content::Foreign | Content::Own(Kind::Fragment) => false,
+            Content::Own(_) => true,
+        }
 }
 
 fn is_hidden(path: &Path) -> bool {

@@ -21,6 +21,8 @@ use super::import::UpstreamArgs;
 use super::{Failure, Outcome};
 use crate::assess::simulator::Simulator;
 use crate::assess::{ClusterAssessment, assess};
+use crate::files::authorship::Kind;
+use crate::files::{guard, remove_own};
 use crate::inspection::{ClusterInput, inspect};
 use crate::report::assess::{FILES, ci, dot, fragments, json, page, text};
 use crate::report::pretty;
@@ -113,6 +115,7 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     let inspection = inspect(&input, &args.set.sets, Vocabulary::of(&registry));
     let inspection = inspection.map_err(|error| Failure::BadInput(error.to_string()));
     let inspection = args.ci.report_on_error(inspection, &title, reproduce.clone())?;
+    guard::check_inputs().map_err(Failure::BadInput)?;
 
     let bar = progress_bar(0, args.output.style.quiet);
     if let Ok(style) = ProgressStyle::with_template("{msg:24} {bar:30} {pos}/{len}, {elapsed}") {
@@ -164,7 +167,7 @@ fn write(out: &Path, assessment: &ClusterAssessment<'_>, title: &str, json: &Val
     // A fragment of an earlier assessment would be taken for a part of this one.
     for (_, path) in fragments::FILES {
         if files.iter().all(|(written, _)| written != path) {
-            let _ignored = std::fs::remove_file(out.join(path));
+            remove_own(&out.join(path), Kind::Fragment);
         }
     }
     Ok(())

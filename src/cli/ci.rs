@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::outputs::{Kind, prepare_file};
 use super::{Failure, Outcome};
+use crate::files::authorship::{Content, Kind};
 use crate::files::write_together;
 use crate::fuzz::store::COMPLETION_PROPERTY;
 use crate::report::ci::{TestResult, annotations, junit, sarif, summary};
@@ -57,24 +57,22 @@ impl CiArgs {
         done.or_else(|failure| self.report(&[aborted(&failure, file, reproduce)]).and(Err(failure)))
     }
 
-    /// Checks the paths. Removes earlier reports, which would be mistaken for this job's if it
-    /// fails early or is killed.
-    pub(super) fn prepare(&self) -> Outcome {
-        prepare_file(self.junit.as_ref(), Kind::Junit)?;
-        prepare_file(self.sarif.as_ref(), Kind::Sarif)?;
-        if let Some(path) = self.junit.as_ref().filter(|path| !path.starts_with("/dev"))
-            && self.junit == self.sarif
-        {
-            let message = "two outputs use this path; choose a different file for each";
-            return Err(Failure::BadInput(format!("{}: {message}", path.display())));
-        }
-        for path in self.junit.iter().chain(&self.sarif) {
-            if path.symlink_metadata().is_ok_and(|found| found.is_file()) {
+    pub(super) fn reports(&self) -> impl Iterator<Item = (PathBuf, Kind)> {
+        let junit = self.junit.clone().map(|path| (path, Kind::Junit));
+        junit.into_iter().chain(self.sarif.clone().map(|path| (path, Kind::Sarif)))
+    }
+
+    /// They would be mistaken for this job's if it fails early or is killed. Other files stay even
+    /// with `--force`, since they may turn out to be inputs.
+    pub(super) fn remove_earlier_reports(&self) {
+        for (path, kind) in self.reports() {
+            if path.symlink_metadata().is_ok_and(|found| found.is_file())
+                && Content::at(&path).gives_way_to(kind)
+            {
                 // If removal fails, the later write fails too and reports the error.
                 let _ignored = std::fs::remove_file(path);
             }
         }
-        Ok(())
     }
 
     /// Whether a report file was requested.

@@ -195,7 +195,7 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
 const TIMELINE_RUNS_MAX: u64 = 20;
 
 impl CompareArgs {
-    fn spec(&self) -> CompareSpec {
+    pub(super) fn spec(&self) -> CompareSpec {
         CompareSpec {
             files: self.files.clone(),
             sets: self.set.sets.clone(),

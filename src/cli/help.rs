@@ -6,10 +6,11 @@
 use clap::{Command, CommandFactory};
 
 use super::Cli;
+use super::outputs::with_force_flag;
 
 /// Returns the command-line definition with examples on every help page.
 pub(super) fn command() -> Command {
-    with_examples(Cli::command()).mut_subcommands(with_examples)
+    with_examples(Cli::command()).mut_subcommands(with_examples).mut_subcommands(with_force_flag)
 }
 
 fn with_examples(command: Command) -> Command {

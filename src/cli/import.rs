@@ -7,9 +7,11 @@ use hadr_core::model::Registry;
 use hadr_import::{FileFlag, HOSTS, Inputs};
 use hadr_scenario::Vocabulary;
 
-use super::common::{print, print_stderr, write_files};
+use super::common::{print, print_stderr};
 use super::{Failure, Outcome};
 use crate::Error;
+use crate::files::scenario_stamp::stamped;
+use crate::files::write_file;
 use crate::inspection::{ClusterInput, inspect};
 use crate::report::check::import_summary::summary;
 use crate::systems::IMPORTERS;
@@ -112,7 +114,7 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         let message = "this is already a scenario; pass it to `hadr check` or `hadr compare`";
         return Err(Failure::BadInput(format!("{}: {message}", input.title())));
     };
-    let imported = &import.imported;
+
     if !args.quiet {
         print_stderr(&summary(&inspection, import, args.verbose));
         for lost in inspection.lost_by_import().map_err(Error::from)? {
@@ -123,16 +125,11 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
             ));
         }
     }
+
+    let scenario = stamped(&import.imported.toml);
     match &args.output {
-        None => print(&imported.toml),
-        Some(path) => {
-            let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
-            let name = name.ok_or_else(|| {
-                Failure::BadInput(format!("{}: --output needs a file name", path.display()))
-            })?;
-            let folder = path.parent().unwrap_or(std::path::Path::new("."));
-            write_files(folder, &[(name, imported.toml.clone().into_bytes())])?;
-        }
+        None => print(&scenario),
+        Some(path) => write_file(path, scenario)?,
     }
     Ok(())
 }

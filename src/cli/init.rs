@@ -5,16 +5,16 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::common::{print, program, quoted};
-use super::outputs::{Kind, prepare_file};
 use super::{Failure, Outcome};
-use crate::files::write_file;
-
-const SCENARIO: &str = include_str!("init.toml");
+use crate::files::authorship::Content;
+use crate::files::destination::is_stream;
+use crate::files::scenario_stamp::INITIAL;
+use crate::files::{guard, write_file};
 
 /// Write a short commented scenario to start from
 ///
-/// The scenario describes an HDFS cluster with automatic failover. An existing file is never
-/// replaced. To start from a real cluster's files instead, use `hadr import`.
+/// The scenario describes an HDFS cluster with automatic failover. An existing file is replaced
+/// only with --force. To start from a real cluster's files instead, use `hadr import`.
 #[derive(Args)]
 pub(super) struct InitArgs {
     /// The file to create, or - for standard output
@@ -22,17 +22,29 @@ pub(super) struct InitArgs {
     file: PathBuf,
 }
 
-pub(super) fn run(InitArgs { file }: &InitArgs) -> Outcome {
-    let name = file.display().to_string();
-    if name == "-" {
-        print(SCENARIO);
+impl InitArgs {
+    /// `None` for standard output.
+    pub(super) fn path(&self) -> Option<&PathBuf> {
+        Some(&self.file).filter(|file| file.as_os_str() != "-")
+    }
+}
+
+pub(super) fn run(args: &InitArgs) -> Outcome {
+    let Some(file) = args.path() else {
+        print(INITIAL);
         return Ok(());
+    };
+    if is_stream(file) {
+        return Ok(write_file(file, INITIAL)?);
     }
-    if file.symlink_metadata().is_ok() {
-        return Err(Failure::BadInput(format!("{name}: already exists; name a new file")));
+
+    let name = file.display().to_string();
+    if Content::at(file) != Content::Nothing && !guard::is_forced() {
+        let message = "already exists; name a new file, or pass --force to replace it";
+        return Err(Failure::BadInput(format!("{name}: {message}")));
     }
-    prepare_file(Some(file), Kind::Scenario)?;
-    write_file(file, SCENARIO)?;
+
+    write_file(file, INITIAL)?;
     let next = quoted(&[program(), "assess", &name].map(String::from));
     print(&format!("Wrote {name}. Edit it, then run: {next}"));
     Ok(())

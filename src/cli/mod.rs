@@ -22,6 +22,7 @@ mod init;
 mod list;
 mod locations;
 mod merge;
+mod output_list;
 mod outputs;
 mod replay;
 mod run;
@@ -98,6 +99,21 @@ enum Command {
     Man(docs::ManArgs),
 }
 
+impl Command {
+    /// The flags for CI reports, if the command has them.
+    const fn ci(&self) -> Option<&ci::CiArgs> {
+        if let Command::Compare(compare::CompareArgs { ci, .. })
+        | Command::Assess(assess::AssessArgs { ci, .. })
+        | Command::Merge(merge::MergeArgs { ci, .. })
+        | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
+        | Command::Replay(replay::ReplayArgs { ci, .. }) = self
+        {
+            return Some(ci);
+        }
+        None
+    }
+}
+
 /// The reason a command did not succeed.
 enum Failure {
     /// Invalid input, with the message to print.
@@ -130,7 +146,8 @@ type Outcome = Result<(), Failure>;
 pub fn run(registry: Registry) -> ExitCode {
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);
-    let parsed = help::command().try_get_matches().and_then(|found| Cli::from_arg_matches(&found));
+    let matches = help::command().try_get_matches().inspect(outputs::apply_force_flag);
+    let parsed = matches.and_then(|found| Cli::from_arg_matches(&found));
     let cli = match parsed {
         Ok(cli) => cli,
         Err(error) => {
@@ -168,15 +185,7 @@ pub fn run(registry: Registry) -> ExitCode {
 }
 
 fn dispatch(mut command: Command, registry: Registry) -> Outcome {
-    if let Command::Compare(compare::CompareArgs { ci, .. })
-    | Command::Assess(assess::AssessArgs { ci, .. })
-    | Command::Merge(merge::MergeArgs { ci, .. })
-    | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
-    | Command::Replay(replay::ReplayArgs { ci, .. }) = &command
-    {
-        ci.prepare()?;
-    }
-    outputs::prepare(&command)?;
+    outputs::prepare(&command, &registry)?;
     sharding::capture_sources(&mut command, &registry);
     let Some((args, is_quiet)) = cache_args(&mut command) else {
         return execute(command, registry);

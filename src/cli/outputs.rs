@@ -1,144 +1,94 @@
 //! Checks a command's output paths before it starts: each must be writable, and must not be an
-//! input or a file of another kind.
+//! input, another output or a file of the user's.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, ErrorKind, Read};
-use std::path::{Path, PathBuf};
+use std::io::{self, ErrorKind};
+use std::path::Path;
 
+use clap::{Arg, ArgAction, ArgMatches};
+use hadr_core::model::Registry;
 use hadr_scenario::syntax::plain_text::is_plain;
 
+use super::output_list::Outputs;
 use super::{Command, Failure, Outcome};
 use crate::Error;
-use crate::files::guard;
-use crate::report::assess;
+use crate::files::authorship::Kind;
+use crate::files::destination::{is_stream, resolved};
+use crate::files::{SHARED_PATH, guard};
 
 /// The longest file name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
 
-/// The format of a file that a flag names.
-#[derive(Clone, Copy)]
-pub(super) enum Kind {
-    Junit,
-    Sarif,
-    Html,
-    Trace,
-    Scenario,
-    Metrics,
-    AlertTest,
+const FORCE: &str = "force";
+const WRITING_COMMANDS: [&str; 12] = [
+    "assess", "compare", "fuzz", "import", "init", "merge", "replay", "run", "sweep", "trace",
+    "validate", "years",
+];
+
+/// Adds `--force` to a subcommand that writes files. It is no field of the arguments, so that the
+/// command in a stored result cannot set it.
+pub(super) fn with_force_flag(command: clap::Command) -> clap::Command {
+    if !WRITING_COMMANDS.contains(&command.get_name()) {
+        return command;
+    }
+    let flag = Arg::new(FORCE).long(FORCE).action(ArgAction::SetTrue).help_heading("Output");
+    command.arg(flag.help("Replace existing files even if hadr did not write them"))
 }
 
-impl Kind {
-    const fn description(self) -> &'static str {
-        match self {
-            Kind::Junit => "a JUnit report",
-            Kind::Sarif => "a SARIF report",
-            Kind::Html => "an HTML page",
-            Kind::Trace => "a trace",
-            Kind::Scenario => "a scenario",
-            Kind::Metrics => "an OpenMetrics file",
-            Kind::AlertTest => "an alert test that hadr wrote",
-        }
-    }
-
-    /// Whether a file that starts with `head` may be replaced. Traces and scenarios have no
-    /// signature, so they replace anything but another kind of input.
-    fn may_replace(self, path: &Path, head: &str) -> bool {
-        const INPUTS: [&str; 9] =
-            ["xml", "cfg", "cnf", "conf", "yml", "yaml", "env", "flags", "jsonl"];
-        let extension = path.extension().and_then(|text| text.to_str()).unwrap_or_default();
-        match self {
-            Kind::Junit => head.starts_with('<') && head.contains("<testsuite"),
-            Kind::Sarif => {
-                let has_runs = head.contains("\"runs\"") && head.contains("\"2.1.0\"");
-                head.starts_with('{') && (has_runs || head.contains("/sarif-"))
-            }
-            Kind::Html => head.starts_with("<!doctype html") || head.starts_with("<html"),
-            Kind::Metrics => {
-                head == "# eof" || head.starts_with("# type ") && head.contains("\n# help ")
-            }
-            Kind::AlertTest => head.starts_with("# hadr alert test"),
-            Kind::Trace if extension == "json" => head.contains("\"traceevents\""),
-            Kind::Trace => extension != "toml" && !INPUTS.contains(&extension),
-            Kind::Scenario => extension != "json" && !INPUTS.contains(&extension),
-        }
+pub(super) fn apply_force_flag(matches: &ArgMatches) {
+    if let Some((name, args)) = matches.subcommand()
+        && WRITING_COMMANDS.contains(&name)
+        && args.get_flag(FORCE)
+    {
+        guard::force();
     }
 }
 
-/// Checks all outputs of a command other than its CI reports.
-pub(super) fn prepare(command: &Command) -> Outcome {
-    match command {
-        Command::Assess(args) => {
-            prepare_folder(&args.out, &assess::FILES)?;
-            prepare_folder(&args.out, &assess::fragments::FILES.map(|(_, path)| path))
+/// Checks all outputs of a command, and then removes its earlier CI reports.
+pub(super) fn prepare(command: &Command, registry: &Registry) -> Outcome {
+    let mut outputs = Outputs::of(command, registry);
+    outputs.files.retain(|(path, _)| !is_stream(path));
+
+    check_distinct(&outputs)?;
+    for (path, kind) in &outputs.files {
+        if *kind == Kind::Scenario && path.to_string_lossy().ends_with(".json") {
+            let message = "the scenario is TOML, but would be read as JSON; end the name in .toml";
+            return Err(Failure::BadInput(format!("{}: {message}", path.display())));
         }
-        Command::Run(args) => {
-            prepare_file(args.html.as_ref(), Kind::Html)?;
-            args.metrics.prepare()?;
-            args.out.iter().try_for_each(|out| prepare_folder(out, &["run.json", "history.jsonl"]))
+        guard::check_replace(path, Some(*kind)).map_err(Failure::BadInput)?;
+        // `fuzz` reads these back.
+        if ![Kind::Finding, Kind::Scores].contains(kind) {
+            guard::reserve(path);
         }
-        Command::Compare(args) => {
-            let files = ["summary.json", "runs.csv", "manifest.json", "report.html", "plots/"];
-            prepare_folder(&args.folder.out, &files)
-        }
-        Command::Sweep(args) => prepare_folder(&args.out, &["runs.csv"]),
-        Command::Years(args) => prepare_folder(&args.out, &["summary.json", "episodes/"]),
-        Command::Fuzz(args) => {
-            let file = args.out.to_string_lossy();
-            args.ci.report_on_error(prepare_folder(&args.out, &[]), &file, args.reproduce())
-        }
-        Command::Validate(args) => {
-            prepare_folder(&args.out, &["validation.json", "validation.md", "plots/"])
-        }
-        Command::Trace(args) => prepare_file(args.output.as_ref(), Kind::Trace),
-        Command::Import(args) => prepare_file(args.output.as_ref(), Kind::Scenario),
-        // `merge` prepares the command that its shards contain.
-        Command::Merge(_)
-        | Command::Replay(_)
-        | Command::Init(_)
-        | Command::Check(_)
-        | Command::List(_)
-        | Command::Schema(_)
-        | Command::Completions(_)
-        | Command::Man(_) => Ok(()),
     }
+
+    command.ci().inspect(|ci| ci.remove_earlier_reports());
+    let writable = check_writable(&outputs);
+    if let Command::Fuzz(args) = command {
+        return args.ci.report_on_error(writable, &args.out.to_string_lossy(), args.reproduce());
+    }
+    writable
 }
 
-/// Checks the file that a flag names. If the name was forgotten, the flag has taken an input.
-pub(super) fn prepare_file(path: Option<&PathBuf>, kind: Kind) -> Outcome {
-    // Standard output may be redirected to a log that already has content.
-    let is_stream = |path: &Path| {
-        ["/dev/stdout", "/dev/stderr", "/dev/fd"].iter().any(|stream| path.starts_with(stream))
-    };
-    let Some(path) = path.filter(|path| !is_stream(path)) else { return Ok(()) };
-    let mut head = Vec::new();
-    if path.is_file() {
-        let read = File::open(path).and_then(|file| file.take(65_536).read_to_end(&mut head));
-        read.map_err(|error| Error::write(path, error))?;
+/// Fails if an output file is also another output, or a folder above one.
+fn check_distinct(outputs: &Outputs) -> Outcome {
+    let files = outputs.files.iter().map(|(path, _)| path).chain(&outputs.extended);
+    let places = Vec::from_iter(files.clone().chain(&outputs.folders).map(|path| resolved(path)));
+    for (path, place) in files.zip(&places).filter(|(_, place)| !place.is_dir()) {
+        if 1 < places.iter().filter(|other| other.starts_with(place)).count() {
+            return Err(Failure::BadInput(format!("{}: {SHARED_PATH}", path.display())));
+        }
     }
-    let head = String::from_utf8_lossy(&head).trim().to_lowercase();
-    if !head.is_empty() && !kind.may_replace(path, &head) {
-        return Err(Failure::BadInput(format!(
-            "{}: the output would overwrite this file, which is not {}; name another output file \
-             or remove this one",
-            path.display(),
-            kind.description()
-        )));
-    }
-    reserve(path)
+    Ok(())
 }
 
-/// Checks a folder and its entries. The name of a subfolder ends with a slash.
-fn prepare_folder(folder: &Path, entries: &[&str]) -> Outcome {
-    probe_folder(folder).map_err(|error| Error::write(folder, error))?;
-    entries.iter().try_for_each(|name| match name.strip_suffix('/') {
-        Some(subfolder) => prepare_folder(&folder.join(subfolder), &[]),
-        None => reserve(&folder.join(name)),
-    })
-}
-
-fn reserve(path: &Path) -> Outcome {
-    probe_file(path).map_err(|error| Error::write(path, error))?;
-    guard::reserve(path);
+fn check_writable(outputs: &Outputs) -> Outcome {
+    for folder in &outputs.folders {
+        probe_folder(folder).map_err(|error| Error::write(folder, error))?;
+    }
+    for (path, _) in &outputs.files {
+        probe_file(path).map_err(|error| Error::write(path, error))?;
+    }
     Ok(())
 }
 
@@ -149,8 +99,6 @@ fn probe_file(path: &Path) -> io::Result<()> {
     }
     let folder = path.parent().unwrap_or(path);
     match (path.read_link(), path.metadata()) {
-        // Opening a pipe would block, or end its reader's input.
-        (_, Ok(target)) if !target.is_file() => Ok(()),
         (Ok(_), Ok(_)) => OpenOptions::new().append(true).open(path).map(drop),
         (Ok(target), Err(_)) => probe_folder(
             &Path::new(".").join(folder).join(target).with_file_name("").canonicalize()?,

@@ -52,6 +52,7 @@ pub(super) struct RunArgs {
 }
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
+    args.metrics.check_rules()?;
     if !args.output.style.quiet {
         warn_about_keys(
             &[(&args.which.scenario, &args.which.set.sets)],

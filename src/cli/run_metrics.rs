@@ -8,8 +8,8 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_runner::Session;
 use hadr_runner::monitor::Monitored;
 
-use super::outputs::{Kind, prepare_file};
 use super::{Failure, Outcome};
+use crate::files::guard;
 use crate::report::run::metrics::{Naming, alert_test, open_metrics};
 
 /// A file of about 500 MB.
@@ -54,13 +54,13 @@ fn default_interval(end: SimTime, processes: u64) -> SimDuration {
 }
 
 impl MetricsArgs {
-    fn test_path(&self) -> Option<PathBuf> {
+    pub(super) fn test_path(&self) -> Option<PathBuf> {
         let file = self.metrics.as_ref().filter(|_| !self.alert_rules.is_empty())?;
         Some(file.with_added_extension("test.yml"))
     }
 
-    /// Checks the paths before the run starts.
-    pub(super) fn prepare(&self) -> Outcome {
+    /// Checks the rule files before the run starts.
+    pub(super) fn check_rules(&self) -> Outcome {
         // promtool would pass the test, since no alert fires without rules.
         if let Some(missing) = self.alert_rules.iter().find(|path| !path.is_file()) {
             return Err(Failure::BadInput(format!(
@@ -68,8 +68,11 @@ impl MetricsArgs {
                 missing.display()
             )));
         }
-        prepare_file(self.metrics.as_ref(), Kind::Metrics)?;
-        prepare_file(self.test_path().as_ref(), Kind::AlertTest)
+
+        self.alert_rules.iter().try_for_each(|path| {
+            guard::check_read(path)
+                .map_err(|reason| Failure::BadInput(format!("{}: {reason}", path.display())))
+        })
     }
 
     /// Repeats a run that ended at `end`, and scrapes it.

@@ -102,6 +102,11 @@ impl ShardArgs {
         self.shard.unwrap_or(ShardIndex::WHOLE)
     }
 
+    /// The name of this shard's file.
+    pub(super) fn file_name(&self) -> String {
+        format!("shard-{}-of-{}.jsonl", self.part().nth + 1, self.part().of)
+    }
+
     /// Like [`Self::gather`], but passes `run` the checkpoint of an interrupted campaign.
     pub(super) fn resume<
         T: Serialize + DeserializeOwned,
@@ -225,7 +230,7 @@ impl ShardArgs {
         }
         let text = shard::write(&header, part, &pieces);
         let (folder, style) = campaign.out;
-        let path = folder.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
+        let path = folder.join(self.file_name());
         write_file(&path, text.map_err(|error| bad(&format!("cannot encode shard: {error}")))?)?;
         self.clear_checkpoint();
         style.print(&path.display().to_string());

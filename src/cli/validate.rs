@@ -102,6 +102,14 @@ Exit status:
   101  internal error (a bug in hadr)";
 
 impl ValidateArgs {
+    /// The names of the scenarios that can be loaded.
+    pub(super) fn experiment_names(&self, registry: &Registry) -> Vec<String> {
+        let vocabulary = Vocabulary::of(registry);
+        let files = self.measurements.iter().flat_map(|file| self.scenario_of(file));
+        let scenarios = files.flat_map(|file| read_scenario(&file, &self.set.sets, &vocabulary));
+        scenarios.map(|scenario| scenario.name.clone()).collect()
+    }
+
     fn reproduce(&self) -> String {
         let mut words = vec![program().to_string(), "validate".to_string()];
         words.extend(self.measurements.iter().cloned());

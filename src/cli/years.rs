@@ -23,6 +23,7 @@ use super::{Failure, Outcome};
 use crate::checkpoint::Checkpoint;
 use crate::command_line::{program, quoted};
 use crate::compare::availability::FaultFreeCheck;
+use crate::files::authorship::episode_name;
 use crate::files::write_files;
 use crate::load::{read_assumptions, read_scenario};
 use crate::report;
@@ -128,7 +129,7 @@ impl YearsArgs {
         let estimate = estimate(exposures, done);
         let disaster = |run: &EpisodeRun| {
             let text = serialize::tables(&run.episode.faults(exposures), vocabulary).into_bytes();
-            (format!("episodes/{:08x}.toml", hash(&text) >> 32), text)
+            (format!("episodes/{}", episode_name(&text)), text)
         };
         let repeat = |run: &EpisodeRun| {
             let under = ("--under", self.out.join(disaster(run).0).display().to_string());

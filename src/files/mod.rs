@@ -1,11 +1,14 @@
 //! Reads input files from disk or from the built-in scenarios, and writes files atomically.
 
+pub(crate) mod authorship;
+pub(crate) mod destination;
 pub(crate) mod guard;
+pub(crate) mod scenario_stamp;
 mod stale_plots;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::Read;
+use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,11 +17,14 @@ use hadr_scenario::FileReader;
 use hadr_scenario::syntax::plain_text::is_plain;
 use serde_json::Value;
 
+use self::authorship::{Content, Kind};
 use crate::stored::snapshot::Snapshot;
 use crate::{Error, builtin};
 
 /// The size limit for input files (256 MiB).
 const FILE_BYTES_MAX: u64 = 256 << 20;
+
+pub(crate) const SHARED_PATH: &str = "two outputs use this path; choose a different file for each";
 
 /// Reads from disk, except for `builtin/` paths and the files of an applied [`Snapshot`].
 pub(crate) struct Disk;
@@ -108,7 +114,35 @@ pub(crate) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Result<(), E
 /// Writes all files or none, as far as the file system allows, by renaming them only once all are
 /// complete.
 pub(crate) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
+    // The CLI has checked these paths, but a file may have appeared during a long campaign.
+    for (path, _) in files {
+        guard::check_replace(path, None).map_err(Error::InvalidInput)?;
+    }
+    replace(files)
+}
+
+/// Rewrites a file of the user's. `content` must include all of its present text.
+pub(crate) fn write_extended(path: &Path, content: String) -> Result<(), Error> {
+    replace(&[(path.to_path_buf(), content)])
+}
+
+/// Removes an outdated output, if that is what the file is.
+pub(crate) fn remove_own(path: &Path, kind: Kind) {
+    if Content::at(path) == Content::Own(kind) {
+        let _ignored = std::fs::remove_file(path);
+    }
+}
+
+fn write_through(path: &Path, content: &[u8]) -> std::io::Result<()> {
+    match destination::is_descriptor(path) {
+        true => File::options().append(true).open(path)?.write_all(content),
+        false => std::fs::write(path, content),
+    }
+}
+
+fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
     files.iter().try_for_each(|(path, _)| guard::check_write(path)).map_err(Error::InvalidInput)?;
+
     // Symbolic links, devices and pipes are written to rather than replaced.
     let (special, plain): (Vec<_>, Vec<_>) = files
         .iter()
@@ -124,12 +158,11 @@ pub(crate) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<()
             path.parent().map_or(Ok(()), make_folder)?;
             std::fs::write(temp_path(path), content).map_err(|error| Error::write(path, error))?;
             if !seen.insert(temp_path(path).canonicalize().unwrap_or_else(|_| path.clone())) {
-                let message = "two outputs use this path; choose a different file for each";
-                return Err(Error::InvalidInput(format!("{}: {message}", path.display())));
+                return Err(Error::InvalidInput(format!("{}: {SHARED_PATH}", path.display())));
             }
         }
         for (path, content) in &special {
-            std::fs::write(path, content).map_err(|error| Error::write(path, error))?;
+            write_through(path, content.as_ref()).map_err(|error| Error::write(path, error))?;
         }
         plain.iter().try_for_each(|(path, _)| {
             std::fs::rename(temp_path(path), path).map_err(|error| Error::write(path, error))
@@ -153,12 +186,16 @@ pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<
     // Two campaigns that finish together must not mix their files. The folder itself is not
     // locked, because the user may hold that lock with flock(1).
     let lock_path = folder.join(".hadr.lock");
-    let _lock = File::create(&lock_path).inspect(|file| drop(file.lock()));
+    let lock = File::options().append(true).create(true).open(&lock_path);
+    let _lock = lock.inspect(|file| drop(file.lock()));
+
     let stale = stale_plots::find(folder, files);
     let files = BTreeMap::from_iter(files.iter().map(|(name, text)| (folder.join(name), text)));
     let written = write_together(&Vec::from_iter(files));
-    for path in stale.iter().filter(|_| written.is_ok()).chain([&lock_path]) {
-        let _ignored = std::fs::remove_file(path);
+
+    stale.iter().filter(|_| written.is_ok()).for_each(|path| remove_own(path, Kind::Plot));
+    if Content::at(&lock_path) == Content::Nothing {
+        let _ignored = std::fs::remove_file(lock_path);
     }
     written
 }

@@ -29,7 +29,7 @@ pub(super) fn find(folder: &Path, files: &[(String, Vec<u8>)]) -> Vec<PathBuf> {
         return Vec::new();
     };
     let names = stems.iter().map(|stem| format!("{subfolder}{}.svg", file_stem(stem)));
-    let stale = names.filter(|name| !writes(name) && read(name).starts_with(b"<svg width="));
+    let stale = names.filter(|name| !writes(name) && folder.join(name).is_file());
     stale.map(|name| folder.join(name)).collect()
 }
 

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use crate::Error;
-use crate::files::{Disk, write_file};
+use crate::files::{Disk, write_extended};
 
 /// Enough for thousands of entries.
 const BYTES_MAX: usize = 1 << 20;
@@ -147,5 +147,5 @@ pub(crate) fn append(file: &str, entries: impl Iterator<Item = String>) -> Resul
     text.extend(entries.map(|entry| format!("\n{entry}")));
     // Tables cannot follow an inline `accepted = [...]`.
     parse(file, &text, "")?;
-    write_file(Path::new(file), text)
+    write_extended(Path::new(file), text)
 }

@@ -74,6 +74,7 @@ mod piped;
 mod predictor;
 mod progress;
 mod raft_zookeeper;
+mod replacing_outputs;
 mod research_journals;
 mod resources;
 mod run_cache;

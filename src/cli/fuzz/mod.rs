@@ -118,7 +118,7 @@ pub(super) struct FuzzArgs {
 
     /// File of accepted findings: known failures that are counted but do not fail the campaign
     #[arg(long, value_name = "FILE", conflicts_with = "score", help_heading = "Search")]
-    accepted: Option<String>,
+    pub(super) accepted: Option<String>,
 
     /// Add this campaign's findings to the --accepted file, with this reason
     ///
@@ -126,7 +126,7 @@ pub(super) struct FuzzArgs {
     /// collect more than the first.
     #[arg(long, value_name = "REASON", requires = "accepted", conflicts_with = "shard",
           value_parser = parse_reason, help_heading = "Search")]
-    accept: Option<String>,
+    pub(super) accept: Option<String>,
 
     /// Abort a run after this many events [default: 3000000, or 150000 per process if that is more]
     #[arg(long, value_name = "N", conflicts_with = "score", help_heading = "Search",
@@ -141,7 +141,7 @@ pub(super) struct FuzzArgs {
     /// without the injected bug.
     #[arg(long, value_name = "PREFIXES", value_delimiter = ',', help_heading = "Search",
           conflicts_with_all = ["plants", "junit", "sarif", "format"])]
-    score: Vec<String>,
+    pub(super) score: Vec<String>,
 
     /// Limit --score to bugs of these difficulty grades, such as `F0,F1`
     ///

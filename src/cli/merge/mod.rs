@@ -218,7 +218,7 @@ fn merge_other_release(command: Command, header: &Value, registry: Registry) -> 
         return counts::run(args, header, registry);
     }
     if Snapshot::applied().is_first_release() {
-        outputs::prepare(&command)?;
+        outputs::prepare(&command, &registry)?;
         let is_original = |hashes: Vec<u64>| header["inputs"] == json!(hashes);
         if let Command::Compare(args) = &command {
             let grid = args.grid(&registry).map(|grid| grid.scenarios).unwrap_or_default();

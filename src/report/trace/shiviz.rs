@@ -15,7 +15,8 @@ type Clock<'a> = BTreeMap<&'a str, u64>;
 
 /// The viewer's event pattern, followed by an empty delimiter for multiple runs. The viewer's
 /// default pattern also parses the events if they are pasted in.
-const HEADER: &str = concat!(r"(?<at>\S*) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})", "\n\n");
+pub(crate) const HEADER: &str =
+    concat!(r"(?<at>\S*) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})", "\n\n");
 
 /// Exports the events of `part`. Clocks count only those events but propagate along every message
 /// in `trace`.
