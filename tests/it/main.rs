@@ -81,6 +81,7 @@ mod run_cache;
 mod runbooks;
 mod saved_results;
 mod scenario;
+mod secret_keys;
 mod server_state;
 mod service_level;
 mod sharding;

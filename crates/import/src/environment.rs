@@ -6,6 +6,7 @@
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
 use super::options::{Line, lines};
+use super::secrets::key_without_value;
 use super::xml::Property;
 use super::yaml;
 
@@ -113,7 +114,10 @@ fn assignment(text: &str, place: SourcePos) -> Result<(&str, &str), SpannedError
         None if property_of(name).is_none() => Ok((name, "")),
         None => Err(SpannedError::at(
             place,
-            format!("the value of {} is not defined in this file", shortened(name)),
+            format!(
+                "the value of {} is not defined in this file",
+                shortened(&key_without_value(name))
+            ),
         )
         .hint("expected NAME=value or NAME: value")),
     }

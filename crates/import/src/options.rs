@@ -5,6 +5,8 @@
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
+use crate::secrets::key_without_value;
+
 /// A key-value pair and its source position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Line {
@@ -22,7 +24,7 @@ pub(super) struct Line {
 impl Line {
     pub(super) fn new(key: impl Into<String>, value: impl Into<String>, place: SourcePos) -> Line {
         Line {
-            key: key.into(),
+            key: key_without_value(&key.into()),
             value: value.into(),
             place,
             used: false,

@@ -71,6 +71,35 @@ pub(crate) fn mentions_secret(text: &str) -> bool {
     KEYS.iter().chain(&["pass", "auth"]).any(|word| text.contains(word))
 }
 
+/// Ends a key whose last part may be a secret.
+pub(crate) const CUT: &str = "…";
+
+/// Cuts off a value that has run into a sensitive key, as in `password{value}`. The first foreign
+/// character stays, so that the mistake can still be seen and reported.
+pub(crate) fn key_without_value(key: &str) -> String {
+    // A section such as `[auth] ` is not part of the name.
+    let start = key.find("] ").filter(|_| key.starts_with('[')).map_or(0, |end| end + 2);
+    let is_foreign = |c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c);
+
+    let mut end = start;
+    for word in key[start..].split_inclusive(is_foreign) {
+        end += word.len();
+        let name = word.trim_end_matches(is_foreign);
+        if end < key.len() && (mentions_secret(name) || names_secret(name)) {
+            return format!("{}{CUT}", &key[..end]);
+        }
+    }
+    key.to_string()
+}
+
+/// Whether the value of this key is itself a secret, rather than a group of settings about one.
+pub(crate) fn names_secret(key: &str) -> bool {
+    let key = key.to_lowercase();
+    let singular = key.strip_suffix('s').unwrap_or(&key);
+    let mut endings = KEYS.iter().chain(&["pass", "passphrase", "key", "auth"]);
+    endings.any(|word| key.ends_with(word) || singular.ends_with(word))
+}
+
 /// The value of an unused key if it is a number or a boolean.
 pub(crate) fn unused_value<'a>(key: &str, value: &'a str) -> &'a str {
     let value = redact_by_key(key, value).trim();

@@ -7,6 +7,7 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
+use crate::secrets::key_without_value;
 use crate::text::java_trim;
 use crate::{templates, well_formed};
 
@@ -30,8 +31,8 @@ pub(super) struct Property {
 
 impl Property {
     pub(super) fn new(name: &str, value: impl Into<String>, place: SourcePos) -> Property {
-        let (name, value) = (name.to_string(), value.into());
-        Property { name, value, is_final: false, place, resource: String::new() }
+        let name = key_without_value(name);
+        Property { name, value: value.into(), is_final: false, place, resource: String::new() }
     }
 }
 
@@ -241,7 +242,7 @@ impl ParserState {
             self.push(Step::Ignored(property.place, note));
         }
         match (name.as_str(), &mut self.property) {
-            ("name", Some(property)) => property.name = java_trim(&text).to_string(),
+            ("name", Some(property)) => property.name = key_without_value(java_trim(&text)),
             ("source", Some(property)) if property.resource.is_empty() => property.resource = text,
             ("value", Some(property)) if !text.is_empty() || property.value == ABSENT => {
                 property.value = text

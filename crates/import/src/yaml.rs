@@ -8,6 +8,7 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
 
 use super::options::Line;
+use super::secrets::{CUT, names_secret};
 
 /// Guards against malformed or malicious input.
 const DEPTH_MAX: usize = 32;
@@ -55,12 +56,20 @@ pub(super) fn read_joining_lists(source: usize, text: &str) -> Result<Vec<Line>,
     flatten(source, text, true)
 }
 
-fn key_path(levels: &[Level], at: SourcePos) -> Result<String, SpannedError> {
-    let names = levels.iter().filter_map(|level| match level {
+/// YAML reads an unquoted `{secret}` as a mapping, so the last key is hidden if it may be a value:
+/// below a key such as `password`, or if it `is_bare`, which is in braces and without a value.
+fn key_path(levels: &[Level], is_bare: bool, at: SourcePos) -> Result<String, SpannedError> {
+    let mut names = Vec::from_iter(levels.iter().filter_map(|level| match level {
         Level::Value(name) => Some(name.as_str()),
         Level::Key | Level::List => None,
-    });
-    let name = names.collect::<Vec<_>>().join(".");
+    }));
+    if let [parents @ .., last] = &mut names[..]
+        && (is_bare || parents.last().is_some_and(|parent| names_secret(parent)))
+    {
+        *last = CUT;
+    }
+
+    let name = names.join(".");
     if NAME_BYTES_MAX < name.len() {
         return Err(SpannedError::at(at, format!("the key path exceeds {NAME_BYTES_MAX} bytes")));
     }
@@ -79,6 +88,7 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
     }
     let mut cursor = Cursor { source, chars: text.chars(), index: 0, offset: 0 };
     let mut levels: Vec<Level> = Vec::new();
+    let mut in_braces = Vec::new(); // By level.
     let mut found = Vec::new();
     for event in Parser::new_from_str(text) {
         let (event, span) = event.map_err(|error| {
@@ -97,13 +107,15 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
                 if joins_lists && !is_mapping {
                     found.push(Line {
                         is_quoted: true,
-                        ..Line::new(key_path(&levels, at)?, "", at)
+                        ..Line::new(key_path(&levels, false, at)?, "", at)
                     });
                 }
+                in_braces.push(text[at.offset..].starts_with('{'));
                 levels.push(if is_mapping { Level::Key } else { Level::List });
             }
             Event::MappingEnd | Event::SequenceEnd => {
                 levels.pop();
+                in_braces.pop();
                 end_value(&mut levels);
             }
             Event::Alias(_) => {
@@ -117,8 +129,12 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
                     list.extend([if list.is_empty() { "" } else { "," }, &value]);
                 }
                 _ => {
-                    let name = key_path(&levels, at)?;
                     let is_quoted = style != ScalarStyle::Plain;
+                    let is_bare = !is_quoted
+                        && (value.is_empty()
+                            || value == "~" && !text[at.offset..].starts_with('~'))
+                        && in_braces.last() == Some(&true);
+                    let name = key_path(&levels, is_bare, at)?;
                     found.push(Line { is_quoted, ..Line::new(name, value, at) });
                     end_value(&mut levels);
                 }

@@ -11,7 +11,7 @@ use crate::importer::{Draft, SourceFile};
 use crate::options::Line;
 use crate::signatures::first_words;
 use crate::text::is_invisible;
-use crate::{templates, yaml};
+use crate::{secrets, templates, yaml};
 
 /// The first three hold indices that are being written.
 const ROLE_NAMES: [&str; 12] = [
@@ -160,7 +160,7 @@ impl NodeFile {
                     "this is not a setting",
                     "write `key: value`, with a space after the colon",
                 );
-            } else if lines.contains_key(&line.key) {
+            } else if lines.contains_key(&line.key) && !line.key.ends_with(secrets::CUT) {
                 return error(
                     &format!("{} is set twice", line.key),
                     "Elasticsearch would not start; remove one",
