@@ -1,18 +1,21 @@
 //! Weighs designs by annual downtime, data loss and cost, finds the Pareto front and makes
 //! recommendations.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod advice;
+mod totals;
+
+use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::beyond_max;
-use hadr_runner::record::{Record, ServiceRecord};
 
+use self::advice::Adviser;
+use self::totals::{Totals, was_injected};
 use super::assessment::Assessment;
-use super::compare::{Cell, Comparison, counted_runs};
+use super::compare::{Comparison, counted_runs};
 use super::cost::AnnualCost;
-use super::downtime::annual_by_disaster;
-use super::lead::{DATA_LOSS, DOWNTIME, Lead, TOTAL_IMPACT, half_width};
-use super::year::{Split, Year, split_brains, years};
+use super::lead::Lead;
+use super::year::{Split, years};
 
 /// A design's expected annual figures, over the services that all designs offer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -238,250 +241,35 @@ pub(crate) fn weigh(
             candidates.first().map(|one| one.architecture).filter(|name| *name == "baseline")
         }
     };
+
     let years = years(comparison);
-    let of = |name: &str| years.iter().filter(|year| year.architecture == name).collect::<Vec<_>>();
-    let has = |name: &str, service: &str| of(name).iter().any(|year| year.service == service);
-    // A design into which no disaster was injected cannot be evaluated.
-    let cells = || comparison.plan.cells.iter().zip(&comparison.records);
-    let was_injected = |candidate: &&PricedDesign<'_>| {
-        let mut own = cells().filter(|(cell, _)| cell.architecture == candidate.architecture);
-        !of(candidate.architecture).is_empty()
-            && own.any(|(cell, records)| {
-                cell.every.is_some() && !records.iter().all(Record::is_blank)
-            })
-    };
-    let (candidates, unstruck): (Vec<&PricedDesign<'_>>, Vec<_>) =
-        candidates.iter().partition(was_injected);
-    let unstruck = unstruck.iter().map(|candidate| candidate.architecture.to_owned()).collect();
-    let is_shared = |year: &&&Year| {
-        candidates.iter().all(|candidate| has(candidate.architecture, &year.service))
-    };
-    if candidates.is_empty() {
+    let (candidates, unstruck): (Vec<_>, Vec<_>) =
+        candidates.iter().partition(|one| was_injected(comparison, &years, one.architecture));
+    let totals = Totals::new(comparison, &years, &candidates);
+    if candidates.is_empty() || totals.shared.is_empty() {
         return None;
     }
-    let mut choices: Vec<Choice> = Vec::new();
-    for candidate in &candidates {
-        let all = of(candidate.architecture);
-        let shared: Vec<_> = all.iter().filter(is_shared).collect();
-        if shared.is_empty() {
-            return None;
-        }
-        let services = Vec::from_iter(shared.iter().map(|year| year.service.as_str()));
-        let annual = |of| annual_by_disaster(comparison, candidate.architecture, &services, of);
-        let sum = |of| annual(of).fold(SimDuration::ZERO, |sum, (_, part)| sum + part);
-        let parts = annual(TOTAL_IMPACT).collect();
-        let (split_brains, split) = split_brains(comparison, candidate.architecture);
-        choices.push(Choice {
-            architecture: candidate.architecture.to_owned(),
-            away: sum(DOWNTIME),
-            away_at_least: shared.iter().any(|year| year.at_least),
-            lost: sum(DATA_LOSS),
-            lost_at_least: shared.iter().any(|year| year.lost_at_least),
-            is_audited: shared.iter().any(|year| year.is_audited),
-            split_brains,
-            split,
-            bill: candidate.bill,
-            beaten: false,
-            is_censored: shared.iter().any(|year| year.at_least || year.lost_at_least),
-            parts,
-        });
-    }
-    let included = BTreeSet::from_iter(
-        years.iter().filter(|year| is_shared(&year)).map(|year| year.service.as_str()),
-    );
-    let included = Vec::from_iter(included);
-    let is_surely_as_good = |one: &Choice, other: &Choice| {
-        let designs = [&*one.architecture, &*other.architecture];
-        let leads = [(DOWNTIME, other.away - one.away), (DATA_LOSS, other.lost - one.lost)];
-        leads.into_iter().all(|(of, by)| {
-            half_width(comparison, designs, (&included, of)).is_some_and(|margin| margin <= by)
-        })
-    };
+
+    let mut choices = Vec::from_iter(candidates.iter().map(|candidate| totals.choice(candidate)));
     for at in 0..choices.len() {
-        // A design that offers fewer services cannot dominate.
-        let own = of(&choices[at].architecture);
-        let has_all_services =
-            |other: &&Choice| own.iter().all(|year| has(&other.architecture, &year.service));
-        let mut better =
-            choices.iter().filter(has_all_services).filter(|other| other.dominates(&choices[at]));
-        choices[at].beaten =
-            better.any(|other| pick.may_name(other) && is_surely_as_good(other, &choices[at]));
+        choices[at].beaten = totals.is_beaten(&choices[at], &choices, pick);
     }
 
-    let no_objectives = cells().all(|(cell, _)| cell.asked.objectives.is_empty());
-    let meets_all = |choice: &&Choice| {
-        let mut own = cells().filter(|(cell, _)| cell.architecture == choice.architecture);
-        own.all(|(cell, records)| {
-            records.is_empty() || meets_objectives(comparison, cell, records, baseline)
-        })
-    };
-    let current = choices.iter().find(|choice| Some(choice.architecture.as_str()) == baseline);
-    let step = |choice: &&Choice| {
-        let current = current.map(|current| current.bill).unwrap_or_default();
-        let places = |bill: AnnualCost| bill.data_centres + bill.witnesses;
-        let more = places(choice.bill).abs_diff(places(current));
-        (more, choice.bill.servers.abs_diff(current.servers), choice.impact())
-    };
-    let lead = |choice: &Choice, next: &Choice| Lead {
-        over: next.architecture.clone(),
-        by: next.impact().1.saturating_sub(choice.impact().1),
-        give_or_take: half_width(
-            comparison,
-            [&choice.architecture, &next.architecture],
-            (&included, TOTAL_IMPACT),
-        ),
-    };
-    let censored_count = |choice: &Choice| -> usize {
-        let unrecovered =
-            |year: &Year| year.parts.iter().filter(|(.., stays_away)| *stays_away).count();
-        let all = of(&choice.architecture);
-        all.iter()
-            .filter(is_shared)
-            .map(|year| unrecovered(year) + usize::from(year.lost_at_least))
-            .sum()
-    };
-    let better = |choice: &&Choice| {
-        // Lower bounds are not comparable, since the smaller may just come from shorter runs.
-        let is_significant = |current: &Choice| match current.is_censored {
-            true => censored_count(choice) < censored_count(current),
-            false => !lead(choice, current).may_be_chance(),
-        };
-        current.is_some_and(|current| choice.impact() < current.impact() && is_significant(current))
-    };
-    let eligible =
-        || choices.iter().filter(|choice| choice.split.is_none() && pick.may_name(choice));
-    let ranked = [
-        (
-            RecommendationReason::Best,
-            eligible().min_by_key(|choice| (choice.impact(), choice.bill.a_year)),
-        ),
-        (
-            RecommendationReason::Cheapest,
-            eligible()
-                .filter(|choice| !no_objectives && choice.has_enough_bandwidth())
-                .filter(meets_all)
-                .min_by_key(|choice| (choice.bill.a_year, choice.impact())),
-        ),
-        (RecommendationReason::SmallestStep, eligible().filter(better).min_by_key(step)),
-    ];
-    let found = match pick {
-        Pick::Ranked { .. } | Pick::Given(Assessment { recommendation: None, .. }) => {
-            ranked.to_vec()
-        }
-        Pick::Given(Assessment { recommendation, .. }) => {
-            let name = recommendation.as_ref().and_then(|answer| answer.design.as_deref());
-            let choice = choices.iter().find(|choice| Some(&*choice.architecture) == name);
-            // Scripts read the first entry as the recommendation, so there is none without it.
-            let [best, _, smallest_step] = ranked;
-            let all = [(RecommendationReason::Cheapest, choice), best, smallest_step];
-            all.into_iter().filter(|_| choice.is_some()).collect()
-        }
-    };
-    let advice = found.into_iter().filter_map(|(reason, choice)| {
-        let (choice, architecture) = (choice?, choice?.architecture.clone());
-        let mostly = of(&architecture).iter().max_by_key(|year| year.away)?.mostly.clone();
-        let at = cells().position(|(cell, records)| {
-            let matches = cell.disaster == mostly || mostly.is_empty() && !records.is_empty();
-            cell.architecture == architecture && matches
-        })?;
-        let seed = comparison.records[at].first()?.seed;
-        let look = format!("{} --seed {seed} --html run.html", commands[at]);
-        let excluded = of(&architecture).into_iter().filter(|year| !is_shared(&year));
-        let loses = excluded.clone().map(|year| year.service.clone());
-        let loses = loses.filter(|name| loses_writes(comparison, &architecture, name)).collect();
-        let stays_away = excluded.flat_map(|year| {
-            let parts = year.parts.iter().filter(|(_, _, stays_away)| *stays_away);
-            parts.map(|(disaster, _, _)| (year.service.clone(), disaster.clone()))
-        });
-        let stays_away = stays_away.collect();
-        let rivals = || {
-            eligible().filter(|other| reason == RecommendationReason::Best && !other.is_censored)
-        };
-        let unless = rivals()
-            .flat_map(|other| choice.break_even_rates(other))
-            .min_by_key(|sensitivity| sensitivity.tenths);
-        let leads = rivals().filter(|other| *other != choice).map(|next| lead(choice, next));
-        let lead = leads.min_by_key(|lead| (!lead.may_be_chance(), lead.by));
-        let (spared, unrated) = excluded_disasters(comparison, &architecture);
-        Some(Recommendation {
-            why: reason,
-            architecture,
-            mostly,
-            look,
-            stays_away,
-            loses,
-            spared,
-            unrated,
-            unless,
-            lead,
-        })
-    });
     let runs = comparison.records.iter().map(|records| counted_runs(records).count());
     let runs = runs.filter(|runs| 0 < *runs).min()?;
-    let advice = advice.filter(|_| 1 < runs).collect();
-    let unshared = years.iter().filter(|year| !is_shared(&year)).map(|year| year.service.clone());
-    let unshared = Vec::from_iter(BTreeSet::from_iter(unshared));
+    let no_objectives = comparison.plan.cells.iter().all(|cell| cell.asked.objectives.is_empty());
+    let adviser =
+        Adviser { totals: &totals, choices: &choices, commands, pick, baseline, no_objectives };
+
     Some(Decision {
         currency: currency.to_owned(),
+        advice: if 1 < runs { adviser.advice() } else { Vec::new() },
         choices,
-        advice,
-        unshared,
-        unstruck,
+        unshared: totals.unshared.iter().map(|service| (*service).to_owned()).collect(),
+        unstruck: unstruck.iter().map(|candidate| candidate.architecture.to_owned()).collect(),
         no_objectives,
         runs,
     })
-}
-
-/// Whether a cell's runs meet its objectives. Overrides do not apply to the baseline, so if it has
-/// no objectives it uses those of the other designs.
-fn meets_objectives(
-    comparison: &Comparison,
-    cell: &Cell,
-    records: &[Record],
-    baseline: Option<&str>,
-) -> bool {
-    let borrows = baseline == Some(&cell.architecture) && cell.asked.objectives.is_empty();
-    let counts = |other: &&Cell| {
-        let matches = borrows || other.architecture == cell.architecture;
-        matches && other.disaster == cell.disaster && !other.asked.objectives.is_empty()
-    };
-    let mut applicable = comparison.plan.cells.iter().filter(counts).peekable();
-    applicable.peek().is_some()
-        && applicable.all(|other| {
-            let (missed, undecided) = other.asked.of_design(records);
-            missed.is_empty() && undecided.is_empty()
-        })
-}
-
-/// Whether the service failed to recover or lost writes.
-fn has_permanent_damage(service: &ServiceRecord) -> bool {
-    service.measure.rto.censored() || service.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
-}
-
-/// The disasters missing from a design's totals: rated ones that were not injected, and unrated
-/// ones that cause permanent damage.
-fn excluded_disasters(comparison: &Comparison, architecture: &str) -> (Vec<String>, Vec<String>) {
-    let cells = || comparison.plan.cells.iter().zip(&comparison.records);
-    let (mut spared, mut unrated) = (Vec::new(), Vec::new());
-    for (cell, records) in cells().filter(|(cell, _)| cell.architecture == architecture) {
-        let was_run =
-            cells().any(|(other, runs)| other.disaster == cell.disaster && !runs.is_empty());
-        let mut services = records.iter().flat_map(|record| &record.services);
-        if cell.every.is_some() && was_run && records.iter().all(Record::is_blank) {
-            spared.push(cell.disaster.clone());
-        } else if cell.every.is_none() && services.any(has_permanent_damage) {
-            unrated.push(cell.disaster.clone());
-        }
-    }
-    (spared, unrated)
-}
-
-/// Whether the service lost a write in any run, even with an RPO of zero.
-fn loses_writes(comparison: &Comparison, architecture: &str, service: &str) -> bool {
-    let cells = comparison.plan.cells.iter().zip(&comparison.records);
-    let runs = cells.filter(|(cell, _)| cell.architecture == architecture).flat_map(|of| of.1);
-    let own = runs.flat_map(|run| &run.services).filter(|one| one.name == service);
-    own.filter_map(|service| service.measure.loss).any(|loss| 0 < loss.lost_ops)
 }
 
 #[cfg(test)]

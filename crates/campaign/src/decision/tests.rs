@@ -1,9 +1,11 @@
 //! Tests of recommendations on synthetic comparisons.
 
-use hadr_runner::record::Rto;
+use hadr_runner::record::{Rto, ServiceRecord};
 
+use super::advice::excluded_disasters;
 use super::*;
 use crate::sample;
+use crate::year::split_brains;
 
 #[test]
 fn recommends_best_cheapest_and_smallest_step() {
