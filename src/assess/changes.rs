@@ -8,7 +8,7 @@ use hadr_scenario::redact::redact_setting;
 use hadr_scenario::serialize::text;
 use serde::Serialize;
 
-use super::tuning::{ATTEMPTS, SSH_TIMEOUT, TUNINGS, Tuning};
+use super::tuning::{ATTEMPTS, SSH_TIMEOUT, Tuning, tunings};
 
 const METHODS: &str = "dfs.ha.fencing.methods";
 const NO_OP_FENCING: &str = "shell(/bin/true) fences nothing. The JournalNodes reject the old \
@@ -60,7 +60,7 @@ pub(super) fn candidates(
     let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
     // More frequent failovers would corrupt an unfenced edits directory more often.
     let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();
-    let tunings = TUNINGS.iter().filter(|tuning| tuning.role != "namenode" || may_fail_over);
+    let tunings = tunings().filter(|tuning| tuning.role != "namenode" || may_fail_over);
     for is_tight in [false, true].into_iter().filter(|is_tight| may_be_tight || !is_tight) {
         for change in tunings.clone().filter_map(|tuning| tuned(design, tuning, is_tight)) {
             let sets = overrides(std::slice::from_ref(&change));
@@ -140,7 +140,7 @@ fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
     }
     let is_critical = finding.rule.severity == Severity::Lethal;
     let is_tuned = |edit: &Edit| {
-        TUNINGS.iter().flat_map(|tuning| tuning.keys).any(|(key, ..)| edit.key.contains(key))
+        tunings().flat_map(|tuning| tuning.keys).any(|(key, ..)| edit.key.contains(key))
     };
     let effect = format!("fixes the risk that {}", finding.rule.title);
     let fixes = is_critical.then_some(finding.rule.id);

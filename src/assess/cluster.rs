@@ -12,35 +12,9 @@ use hadr_scenario::{RawSetting, Scenario, Vocabulary};
 
 use crate::Error;
 use crate::inspection::Inspection;
+use crate::systems;
+use crate::systems::integration::Probe;
 
-/// The probes of an imported cluster, by service.
-const PROBES: &[(&str, &str)] = &[
-    ("hdfs-meta-write", r#"clients=3,pace="1s""#),
-    ("hdfs-meta-read", r#"clients=2,pace="1s""#),
-    ("hdfs-write", r#"clients=3,pace="3s""#),
-    ("yarn-submit", r#"clients=2,pace="3s""#),
-    ("yarn-job", r#"clients=1,pace="10s""#),
-    ("hdfs-stream", r#"clients=3,pace="1s""#),
-    ("hbase-write", r#"clients=3,pace="1s""#),
-    ("hbase-read", r#"clients=2,pace="1s""#),
-    ("hbase-admin", r#"clients=1,pace="2s""#),
-    ("zk-write", r#"clients=3,pace="200ms""#),
-    ("hms-ddl", r#"clients=3,pace="3s""#),
-    ("hive-query", r#"clients=3,pace="3s""#),
-    ("hive-ddl", r#"clients=2,pace="5s""#),
-    ("kerberos-login", r#"clients=2,pace="3s""#),
-    ("sql-query", r#"clients=3,pace="3s""#),
-    ("sql-ddl", r#"clients=2,pace="5s""#),
-    ("kafka-produce", r#"clients=3,pace="500ms""#),
-    ("kafka-admin", r#"clients=2,pace="2s""#),
-    ("es-admin", r#"clients=2,pace="5s""#),
-    ("es-index", r#"clients=3,pace="500ms""#),
-    ("es-search", r#"clients=3,pace="1s""#),
-    ("etcd-write", r#"clients=3,pace="500ms""#),
-    ("kube-api-write", r#"clients=3,pace="2s""#),
-    ("kube-job", r#"clients=1,pace="3s""#),
-    ("kube-pod-http", r#"clients=2,pace="1s""#),
-];
 /// Outlasts a TCP timeout, the slowest way in which a service recovers unaided.
 const HORIZON: SimDuration = SimDuration::from_secs(22 * 60);
 /// Long enough for the first job to finish, without which YARN counts as not yet up.
@@ -66,7 +40,8 @@ impl<'a> Cluster<'a> {
         let (settings, origin) = source.as_written(scenario, source.load(&[])?.1);
         let probes = scenario.topology.processes.iter().filter_map(|client| {
             let service = &scenario.loads[client.load?].service;
-            let (_, load) = PROBES.iter().find(|(name, _)| name == service)?;
+            let Probe { clients, pace } = systems::service(service)?.probe?;
+            let load = format!("clients={clients},pace={}", text(pace));
             let group = client.group.as_ref().map(|group| format!(",group={}", text(group)));
             Some(format!("{{service={},{load}{}}}", text(service), group.unwrap_or_default()))
         });

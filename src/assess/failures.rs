@@ -4,99 +4,105 @@
 use std::collections::BTreeSet;
 
 use hadr_faults::Group;
+use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::serialize::text;
 use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
 
 use super::cluster::count;
 use super::graph::{Impact, Kind};
-use crate::Error;
+use crate::{Error, systems};
 
-const CRASH: &str = r#"kind="kill",until="never""#;
-const HANG: &str = r#"kind="stop",until="never""#;
-const HOST: &str = r#"kind="power-loss",until="never""#;
-const ISOLATED: &str =
-    r#"kind="network-partition",from="everything",except="hdfs-client",for="3m""#;
-const NO_CONTROL: &str =
-    r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#;
-const PARTITION: &str = r#"kind="network-partition",for="3m""#;
+pub(crate) const CRASH: Action = Action::Lasting("kill");
+pub(crate) const HANG: Action = Action::Lasting("stop");
+pub(crate) const HOST: Action = Action::Lasting("power-loss");
+pub(crate) const PARTITION: Action = Action::Temporary(r#"kind="network-partition",for="3m""#);
 
 /// The most racks, domains or sites that are tried, of each kind.
 const PLACES_MAX: usize = 4;
 
-const STORES: [&str; 10] = [
-    "namenode",
-    "journalnode",
-    "filer",
-    "zookeeper",
-    "datanode",
-    "database",
-    "kafka-broker",
-    "kafka-controller",
-    "etcd",
-    "elasticsearch",
-];
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Action {
+    /// A kind of fault, which lasts until a repair.
+    Lasting(&'static str),
+    /// The fields of a fault that ends by itself.
+    Temporary(&'static str),
+}
 
-/// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 52] = [
-    ("NameNode crash", "namenode", "active-namenode", CRASH),
-    ("NameNode hang", "namenode", "active-namenode", HANG),
-    ("NameNode host loss", "namenode", "active-namenode", HOST),
-    ("NameNode partition", "zkfc", "active-namenode", ISOLATED),
-    ("ZKFC partition", "zkfc", "active-namenode", NO_CONTROL),
-    ("JournalNode host loss", "journalnode", "journalnode", HOST),
-    ("NFS server loss", "filer", "filer", HOST),
-    ("ZooKeeper host loss", "zookeeper", "zk-leader", HOST),
-    ("ZooKeeper crash", "zk-client", "zk-leader", CRASH),
-    ("ZooKeeper partition", "zk-client", "zk-leader", PARTITION),
-    ("DataNode host loss", "datanode", "busiest-datanode", HOST),
-    ("ResourceManager crash", "resourcemanager", "active-resourcemanager", CRASH),
-    ("ResourceManager hang", "resourcemanager", "active-resourcemanager", HANG),
-    ("ResourceManager host loss", "resourcemanager", "active-resourcemanager", HOST),
-    ("NodeManager host loss", "nodemanager", "busiest-nodemanager", HOST),
-    ("router crash", "router", "busiest-router", CRASH),
-    ("router host loss", "router", "busiest-router", HOST),
-    ("Metastore host loss", "metastore", "busiest-metastore", HOST),
-    ("database host loss", "database", "primary-database", HOST),
-    ("HiveServer2 crash", "hiveserver2", "busiest-hiveserver2", CRASH),
-    ("HiveServer2 host loss", "hiveserver2", "busiest-hiveserver2", HOST),
-    ("HiveServer2 proxy loss", "hiveserver2-proxy", "hiveserver2-proxy", HOST),
-    ("KDC host loss", "kdc", "kdc", HOST),
-    ("impalad host loss", "impalad", "busiest-impalad", HOST),
-    ("catalogd crash", "catalogd", "active-catalogd", CRASH),
-    ("statestored crash", "statestored", "active-statestored", CRASH),
-    ("HBase Master crash", "hbase-master", "active-hbase-master", CRASH),
-    ("HBase Master host loss", "hbase-master", "active-hbase-master", HOST),
-    ("RegionServer crash", "hbase-regionserver", "hbase-meta-server", CRASH),
-    ("RegionServer host loss", "hbase-regionserver", "hbase-meta-server", HOST),
-    ("Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
-    ("tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
-    ("Kafka broker crash", "kafka-broker", "partition-leader", CRASH),
-    ("Kafka broker host loss", "kafka-broker", "partition-leader", HOST),
-    ("Kafka controller host loss", "kafka-broker", "controller-broker", HOST),
-    ("KRaft controller crash", "kafka-controller", "kraft-leader", CRASH),
-    ("KRaft controller host loss", "kafka-controller", "kraft-leader", HOST),
-    ("LVS director loss", "metastore-lvs", "metastore-lvs", HOST),
-    ("Metastore proxy loss", "metastore-proxy", "metastore-proxy", HOST),
-    ("Impala proxy loss", "impala-proxy", "impala-proxy", HOST),
-    ("database proxy loss", "database-proxy", "database-proxy", HOST),
-    ("etcd leader host loss", "etcd", "etcd-leader", HOST),
-    ("etcd leader hang", "etcd", "etcd-leader", HANG),
-    ("etcd leader partition", "etcd-client", "etcd-leader", PARTITION),
-    ("API server crash", "kube-apiserver", "busiest-apiserver", CRASH),
-    ("API server proxy loss", "kube-apiserver-proxy", "kube-apiserver-proxy", HOST),
-    ("controller manager crash", "kube-controller-manager", "leading-controller-manager", CRASH),
-    ("Kubernetes node loss", "kubelet", "kubelet", HOST),
-    ("elected master crash", "elasticsearch", "elected-master", CRASH),
-    ("elected master host loss", "elasticsearch", "elected-master", HOST),
-    ("primary shard host loss", "elasticsearch", "primary-shard-node", HOST),
-    ("primary shard hang", "elasticsearch", "primary-shard-node", HANG),
-];
+#[derive(Clone, Copy)]
+enum Target {
+    Selector(&'static str),
+    FirstHost,
+    LastHost,
+}
+
+/// A failure that is tried on every cluster with a process of `role`.
+pub(crate) struct Failure {
+    /// Its position in reports, among the failures of all systems.
+    pub(crate) rank: u16,
+    name: &'static str,
+    pub(crate) role: &'static str,
+    unless_role: Option<&'static str>,
+    target: Target,
+    action: Action,
+}
+
+impl Failure {
+    pub(crate) const fn new(
+        rank: u16,
+        name: &'static str,
+        role: &'static str,
+        selector: &'static str,
+        action: Action,
+    ) -> Failure {
+        Failure { rank, name, role, unless_role: None, target: Target::Selector(selector), action }
+    }
+
+    /// The loss of the host of the role's first daemon.
+    pub(crate) const fn host_of(rank: u16, name: &'static str, role: &'static str) -> Failure {
+        Failure { rank, name, role, unless_role: None, target: Target::FirstHost, action: HOST }
+    }
+
+    /// Hits the host of the last daemon instead.
+    pub(crate) const fn last(self) -> Failure {
+        Failure { target: Target::LastHost, ..self }
+    }
+
+    /// Skips clusters that have this role.
+    pub(crate) const fn unless(self, role: &'static str) -> Failure {
+        Failure { unless_role: Some(role), ..self }
+    }
+
+    /// The fields that name the target, if the failure applies.
+    fn target_in(&self, scenario: &Scenario) -> Option<String> {
+        if self.unless_role.is_some_and(|role| 0 < count(scenario, role)) {
+            return None;
+        }
+
+        let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == self.role);
+        let host =
+            |daemon: &ProcessSpec| place(Kind::Host, &scenario.topology.hosts[daemon.host].name);
+        match self.target {
+            Target::Selector(name) => {
+                daemons.next().map(|_| format!(r#"target="{name}",pick="first""#))
+            }
+            Target::FirstHost => daemons.next().map(host),
+            Target::LastHost => daemons.next_back().map(host),
+        }
+    }
+}
+
+fn place(kind: Kind, name: &str) -> String {
+    format!("target={}", text(&format!("{}:{name}", kind.name())))
+}
 
 pub(crate) struct StandardFailure {
     pub(crate) name: String,
     /// The fault as an inline table of a scenario.
     pub(crate) fault: String,
     pub(super) disaster: Disaster,
+    /// The fields of the same fault with a repair, unless it already ends.
+    with_repair: Option<String>,
+    loses_hardware: bool,
 }
 
 struct Text(String);
@@ -109,7 +115,34 @@ impl FileReader for Text {
 
 impl StandardFailure {
     pub(super) fn new(name: &str, fields: &str, vocabulary: &Vocabulary) -> Result<Self, Error> {
-        Self::parse(name, format!(r#"{{{fields},at="10s"}}"#), vocabulary)
+        let fault = format!(r#"{{{fields},at="10s"}}"#);
+        let loaded = load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?;
+        let Document::Disaster(disaster) = loaded.document else {
+            unreachable!("the text has no topology")
+        };
+        Ok(Self {
+            name: name.to_string(),
+            fault,
+            disaster,
+            with_repair: None,
+            loses_hardware: false,
+        })
+    }
+
+    fn of(
+        name: &str,
+        action: Action,
+        target: &str,
+        vocabulary: &Vocabulary,
+    ) -> Result<Self, Error> {
+        match action {
+            Action::Temporary(fields) => Self::new(name, &format!("{fields},{target}"), vocabulary),
+            Action::Lasting(kind) => Ok(Self {
+                with_repair: Some(format!(r#"kind="{kind}",for="1m",{target}"#)),
+                loses_hardware: action == HOST,
+                ..Self::new(name, &format!(r#"kind="{kind}",until="never",{target}"#), vocabulary)?
+            }),
+        }
     }
 
     /// Whether it hits a rack, a failure domain or a site, rather than one host.
@@ -126,19 +159,13 @@ impl StandardFailure {
         roles_hit: &BTreeSet<String>,
         vocabulary: &Vocabulary,
     ) -> Option<Self> {
-        let is_only_copy = |role: &&str| roles_hit.contains(*role) && count(design, role) == 1;
-        if self.fault.contains(HOST) && STORES.iter().any(is_only_copy) {
+        let is_only_copy = |role: &String| {
+            systems::role(role).is_some_and(|role| role.stores_data) && count(design, role) == 1
+        };
+        if self.loses_hardware && roles_hit.iter().any(is_only_copy) {
             return None;
         }
-        let (start, end) = self.fault.split_once(r#"until="never""#)?;
-        Self::parse(&self.name, format!(r#"{start}for="1m"{end}"#), vocabulary).ok()
-    }
-
-    fn parse(name: &str, fault: String, vocabulary: &Vocabulary) -> Result<Self, Error> {
-        match load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?.document {
-            Document::Disaster(disaster) => Ok(Self { name: name.to_string(), fault, disaster }),
-            Document::Scenario(_) => unreachable!("the text has no topology"),
-        }
+        Self::new(&self.name, self.with_repair.as_ref()?, vocabulary).ok()
     }
 }
 
@@ -148,37 +175,24 @@ pub(super) fn applicable(
     impacts: &[Impact],
     vocabulary: &Vocabulary,
 ) -> Result<Vec<StandardFailure>, Error> {
-    let failure = |name: &str, fields: &str| StandardFailure::new(name, fields, vocabulary);
     let mut failures = Vec::new();
-    for (name, role, target, fault) in STANDARD {
-        if target == "controller-broker" && 0 < count(scenario, "kafka-controller") {
-            continue;
-        }
-        let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == role);
-        // The last JournalNode is the least likely to share its host with a NameNode.
-        if let Some(daemon) =
-            if role == "journalnode" { daemons.next_back() } else { daemons.next() }
-        {
-            let host = &scenario.topology.hosts[daemon.host].name;
-            let fields = match target == role {
-                true => format!("{fault},target={}", text(&format!("host:{host}"))),
-                false => format!(r#"{fault},target="{target}",pick="first""#),
-            };
-            failures.push(failure(name, &fields)?);
+    for failure in systems::sorted_rows(|system| system.failures, |failure| failure.rank) {
+        if let Some(target) = failure.target_in(scenario) {
+            failures.push(StandardFailure::of(failure.name, failure.action, &target, vocabulary)?);
         }
     }
-    let has_namenode =
-        |place: &Impact| place.daemons.iter().any(|daemon| daemon.starts_with("NameNode "));
+
+    let has_namenode = |place: &Impact| place.roles.contains("namenode");
     for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
         let places = impacts.iter().filter(|one| one.kind == kind && !one.holds_everything);
         // Any NameNode may be the active one, so the place of each is tried.
         let chosen = places.enumerate().filter(|(rank, place)| *rank == 0 || has_namenode(place));
         for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
-            let fields = format!("{HOST},target={}", text(&format!("{}:{name}", kind.name())));
-            let name = format!("{} loss ({name})", kind.name());
-            failures.push(failure(&name, &fields)?);
+            let title = format!("{} loss ({name})", kind.name());
+            failures.push(StandardFailure::of(&title, HOST, &place(kind, name), vocabulary)?);
         }
     }
+
     failures.retain(|failure| scenario.with_disaster(&failure.disaster, vocabulary).is_ok());
     Ok(failures)
 }

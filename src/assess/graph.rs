@@ -7,53 +7,9 @@ use petgraph::Direction::Incoming;
 use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
-/// The roles that appear in the graph, with their names in reports.
-const ROLES: &[(&str, &str)] = &[
-    ("namenode", "NameNode"),
-    ("secondary-namenode", "Secondary NameNode"),
-    ("zkfc", "ZKFC"),
-    ("router", "router"),
-    ("journalnode", "JournalNode"),
-    ("filer", "NFS server"),
-    ("pbft-replica", "PBFT replica"),
-    ("redis", "cache server"),
-    ("redis-sentinel", "Sentinel"),
-    ("zookeeper", "ZooKeeper"),
-    ("datanode", "DataNode"),
-    ("resourcemanager", "ResourceManager"),
-    ("nodemanager", "NodeManager"),
-    ("metastore", "Metastore"),
-    ("metastore-proxy", "Metastore proxy"),
-    ("metastore-lvs", "LVS director"),
-    ("hiveserver2", "HiveServer2"),
-    ("hiveserver2-proxy", "HiveServer2 proxy"),
-    ("kdc", "KDC"),
-    ("database", "database"),
-    ("postgresql", "PostgreSQL"),
-    ("database-proxy", "database proxy"),
-    ("database-manager", "Orchestrator"),
-    ("masterha-manager", "MHA manager"),
-    ("patroni", "Patroni"),
-    ("statestored", "statestored"),
-    ("catalogd", "catalogd"),
-    ("impalad", "impalad"),
-    ("impala-proxy", "Impala proxy"),
-    ("hbase-master", "HBase Master"),
-    ("hbase-regionserver", "RegionServer"),
-    ("kafka-broker", "Kafka broker"),
-    ("kafka-controller", "KRaft controller"),
-    ("kudu-master", "Kudu master"),
-    ("kudu-tserver", "tablet server"),
-    ("elasticsearch", "Elasticsearch node"),
-    ("etcd", "etcd member"),
-    ("kube-apiserver", "API server"),
-    ("kube-apiserver-proxy", "API server proxy"),
-    ("kube-controller-manager", "controller manager"),
-    ("kube-scheduler", "scheduler"),
-];
-
+/// The name in reports of a role that appears in the graph.
 pub(crate) fn role_label(role: &str) -> Option<&'static str> {
-    ROLES.iter().find(|(name, _)| *name == role).map(|(_, label)| *label)
+    crate::systems::role(role).map(|role| role.label)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -91,6 +47,8 @@ pub(crate) struct Node {
     pub(crate) name: String,
     /// The number of its dependencies that it can lose.
     pub(crate) spare: usize,
+    /// Set for a daemon.
+    pub(super) role: Option<&'static str>,
 }
 
 /// Each edge leads from a node to something that it depends on.
@@ -106,6 +64,9 @@ pub(crate) struct Impact {
     pub(crate) name: String,
     pub(crate) hosts: usize,
     pub(crate) daemons: Vec<String>,
+    /// The roles of these daemons.
+    #[serde(skip)]
+    pub(super) roles: BTreeSet<&'static str>,
     /// The services that stay down until an operator acts, if the active daemons were among these.
     pub(crate) services: Vec<String>,
     /// Whether this is the only rack or site.
@@ -123,11 +84,11 @@ impl Impact {
 
 impl DependencyGraph {
     /// Adds a node that needs all of `on`.
-    pub(super) fn all_of(&mut self, kind: Kind, name: &str, on: &[NodeIndex]) -> NodeIndex {
+    pub(crate) fn all_of(&mut self, kind: Kind, name: &str, on: &[NodeIndex]) -> NodeIndex {
         self.some_of(kind, name, on.len(), on)
     }
 
-    pub(super) fn some_of(
+    pub(crate) fn some_of(
         &mut self,
         kind: Kind,
         name: &str,
@@ -135,7 +96,7 @@ impl DependencyGraph {
         on: &[NodeIndex],
     ) -> NodeIndex {
         let spare = on.len().saturating_sub(needed);
-        let node = self.0.add_node(Node { kind, name: name.to_string(), spare });
+        let node = self.0.add_node(Node { kind, name: name.to_string(), spare, role: None });
         for dependency in on {
             self.0.add_edge(node, *dependency, ());
         }
@@ -166,7 +127,8 @@ impl DependencyGraph {
         let all_daemons = self.nodes(Kind::Daemon).count();
         let physical = self.0.node_indices().filter(|node| self.0[*node].kind <= Kind::Daemon);
         let mut impacts = Vec::from_iter(physical.map(|node| {
-            let (down, Node { kind, name, .. }) = (self.down_with(node), &self.0[node]);
+            let Node { kind, name, .. } = &self.0[node];
+            let down = self.down_with(node);
             let [hosts, daemons, services] =
                 [Kind::Host, Kind::Daemon, Kind::Service].map(|kind| {
                     let nodes =
@@ -175,8 +137,18 @@ impl DependencyGraph {
                 });
             let holds_everything =
                 matches!(kind, Kind::Rack | Kind::Site) && daemons.len() == all_daemons;
-            let (kind, name, hosts) = (*kind, name.clone(), hosts.len());
-            Impact { node, kind, name, hosts, daemons, services, holds_everything }
+            let roles = down.iter().filter_map(|node| self.0[*node].role).collect();
+
+            Impact {
+                node,
+                kind: *kind,
+                name: name.clone(),
+                hosts: hosts.len(),
+                daemons,
+                roles,
+                services,
+                holds_everything,
+            }
         }));
         impacts.retain(|impact| !impact.daemons.is_empty());
         impacts.sort_by_key(|impact| (Reverse(impact.services.len()), impact.kind));

@@ -4,7 +4,7 @@ pub(crate) mod advice;
 pub(crate) mod changes;
 mod cluster;
 pub(crate) mod degradation;
-mod dependencies;
+pub(crate) mod dependencies;
 pub(crate) mod dr;
 pub(crate) mod failures;
 pub(crate) mod graph;
@@ -12,7 +12,7 @@ pub(crate) mod outcome;
 pub(crate) mod pauses;
 mod risks;
 pub(crate) mod simulator;
-mod tuning;
+pub(crate) mod tuning;
 
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::internal::untested_systems;

@@ -8,7 +8,7 @@ use super::hdfs::{actives, config};
 use super::{TREND_MAX, latest, servers};
 
 /// Edits are purged only after a checkpoint, and PostgreSQL keeps its WAL for an absent standby.
-pub(super) fn unpurged_logs(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn unpurged_logs(now: &Situation<'_>) -> Option<Consequence> {
     // Whether each peer works.
     let peers = |server: &Placed, role: &str| {
         let all = now.population.of_group(role, server.group.as_deref());

@@ -47,7 +47,7 @@ fn can_log_edits(now: &Situation<'_>, namenode: &Placed) -> bool {
 }
 
 /// An active that logs no edits finds its journal gone only when a standby asks it to roll.
-pub(super) fn edit_log_roll(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn edit_log_roll(now: &Situation<'_>) -> Option<Consequence> {
     let delays = actives(now)
         .filter(|one| now.is_exposed(one) && !can_log_edits(now, one))
         .map(config)
@@ -61,7 +61,7 @@ pub(super) fn edit_log_roll(now: &Situation<'_>) -> Option<Consequence> {
 
 /// Clients use a DataNode that sends no heartbeats until the NameNode declares it dead. That loses
 /// a block only if all its replicas are on such nodes.
-pub(super) fn dead_datanodes(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn dead_datanodes(now: &Situation<'_>) -> Option<Consequence> {
     let delays = actives(now).filter_map(|namenode| {
         let (all, config) = (servers(now, DATANODE, namenode), config(namenode));
         let silent = Vec::from_iter(all.iter().filter(|one| !now.reaches(one, namenode)));
@@ -79,7 +79,7 @@ pub(super) fn dead_datanodes(now: &Situation<'_>) -> Option<Consequence> {
 }
 
 /// A router serves from its cache until that is stale, or until a refresh drops an expired record.
-pub(super) fn router_expiry(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn router_expiry(now: &Situation<'_>) -> Option<Consequence> {
     let is_faulty = |router: &Placed| {
         // Records expire by the wall clocks of two routers.
         let is_skewed = |kind: &Kind| matches!(kind, Kind::ClockJump { .. } | Kind::Typo { .. });
@@ -130,7 +130,7 @@ fn failing_create(now: &Situation<'_>, writer: &Placed) -> Option<SimDuration> {
 }
 
 /// An open WAL needs no NameNode. The daemon aborts when it cannot create the next one.
-pub(super) fn wal_roll(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn wal_roll(now: &Situation<'_>) -> Option<Consequence> {
     let daemons = now.exposed("hbase-regionserver").chain(now.exposed("hbase-master"));
     // A daemon without a session has been replaced.
     let daemons = daemons.filter(|daemon| !lacks_ensemble(now, "zookeeper", daemon));
@@ -140,7 +140,7 @@ pub(super) fn wal_roll(now: &Situation<'_>) -> Option<Consequence> {
     latest(delays, "HBase's next WAL roll, which fails without HDFS")
 }
 
-pub(super) fn stream_roll(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn stream_roll(now: &Situation<'_>) -> Option<Consequence> {
     let writers = now.exposed("hdfs-stream-client");
     let blocked = writers.filter(|writer| failing_create(now, writer).is_some());
     let delays = blocked.filter_map(|writer| setting(now, writer, "hadr.stream.roll-interval"));

@@ -39,7 +39,7 @@ fn drift_ppm(kind: &Kind) -> i64 {
 
 /// Cached tickets hide the loss of every KDC. A token that was renewed with the last ticket hides
 /// it for another renewal interval.
-pub(super) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
     let delays = principals(now).into_iter().filter_map(|user| {
         let (kdcs, lifetime) = realm_of(user, now.population)?;
         let issues = |kdc: &Placed| {
@@ -53,7 +53,7 @@ pub(super) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
     latest(delays, "the expiry of Kerberos tickets that no KDC can renew")
 }
 
-pub(super) fn drift_beyond_skew(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn drift_beyond_skew(now: &Situation<'_>) -> Option<Consequence> {
     let delays = principals(now).into_iter().filter_map(|user| {
         let (kdcs, lifetime) = realm_of(user, now.population)?;
         let kdc = kdcs.into_iter().find(|kdc| now.reaches(user, kdc))?;

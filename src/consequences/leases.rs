@@ -8,36 +8,33 @@ use hadr_kubernetes::keys::{NODE_MONITOR_GRACE_PERIOD, TOLERATION};
 use hadr_runner::pending::{Consequence, Situation};
 
 use super::{lacks_ensemble, latest, servers, setting};
+use crate::systems;
 
-const ZOOKEEPER: &str = "zookeeper";
-
-/// The role that holds a session, the role on its host that depends on it, the ensemble that
-/// grants it, and the key of its timeout.
-const SESSIONS: [(&str, &str, &str, &str); 8] = [
-    ("zkfc", "namenode", ZOOKEEPER, "ha.zookeeper.session-timeout.ms"),
-    ("patroni", "database", ZOOKEEPER, "ttl"),
-    ("resourcemanager", "resourcemanager", ZOOKEEPER, "hadoop.zk.timeout-ms"),
-    ("hiveserver2", "hiveserver2", ZOOKEEPER, "hive.zookeeper.session.timeout"),
-    ("hbase-master", "hbase-master", ZOOKEEPER, "zookeeper.session.timeout"),
-    ("hbase-regionserver", "hbase-regionserver", ZOOKEEPER, "zookeeper.session.timeout"),
-    ("kafka-broker", "kafka-broker", ZOOKEEPER, "zookeeper.session.timeout.ms"),
-    ("kafka-broker", "kafka-broker", "kafka-controller", "broker.session.timeout.ms"),
-];
+pub(crate) struct Session {
+    /// The role that holds it.
+    pub(crate) holder: &'static str,
+    /// The role on the same host that depends on it.
+    pub(crate) server: &'static str,
+    /// The role that grants it.
+    pub(crate) ensemble: &'static str,
+    pub(crate) timeout_key: &'static str,
+}
 
 /// A server keeps its role until its session expires.
-pub(super) fn session_expiry(now: &Situation<'_>) -> Option<Consequence> {
-    let delays = SESSIONS.into_iter().flat_map(|(role, server, ensemble, key)| {
+pub(crate) fn session_expiry(now: &Situation<'_>) -> Option<Consequence> {
+    let delays = systems::rows(|system| system.sessions).flat_map(|session| {
+        let Session { holder: role, server, ensemble, timeout_key } = *session;
         let holders = now.population.all().iter().filter(move |one| one.built_by == role);
         holders
             .filter(move |holder| lacks_ensemble(now, ensemble, holder))
             .filter(move |holder| now.exposed(server).any(|one| one.host == holder.host))
-            .filter_map(move |holder| setting(now, holder, key))
+            .filter_map(move |holder| setting(now, holder, timeout_key))
     });
     latest(delays, "the expiry of a session that a running server cannot renew")
 }
 
 /// The pods of a node that reports no status keep serving until they are evicted.
-pub(super) fn pod_eviction(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn pod_eviction(now: &Situation<'_>) -> Option<Consequence> {
     let has_api = |user: &Placed| {
         let mut all = servers(now, "kube-apiserver", user).into_iter();
         all.any(|server| now.reaches(user, server) && !lacks_ensemble(now, "etcd", server))
@@ -55,7 +52,7 @@ pub(super) fn pod_eviction(now: &Situation<'_>) -> Option<Consequence> {
 }
 
 /// A Kudu client needs a master only when its cached tablet locations expire.
-pub(super) fn tablet_locations(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn tablet_locations(now: &Situation<'_>) -> Option<Consequence> {
     let is_store = now.scenario.metastore_store().is_some_and(|store| store.system == "kudu");
     let users = now.exposed("kudu-client").chain(now.exposed("metastore").filter(|_| is_store));
     let cut_off = users.filter(|user| lacks_ensemble(now, "kudu-master", user));
@@ -74,14 +71,14 @@ fn is_limited(lifetime: &SimDuration) -> bool {
 }
 
 /// A pool resolves the database's name only when it replaces a connection.
-pub(super) fn database_connections(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn database_connections(now: &Situation<'_>) -> Option<Consequence> {
     let is_missing = has_nameless(now, &["database", "database-proxy", "database-address"]);
     let metastores = now.exposed("metastore").filter(|_| is_missing);
     let delays = metastores.map(|one| one.config.get(CONNECTION_LIFETIME)).filter(is_limited);
     latest(delays, "the renewal of connections to a database whose name does not resolve")
 }
 
-pub(super) fn metastore_connections(now: &Situation<'_>) -> Option<Consequence> {
+pub(crate) fn metastore_connections(now: &Situation<'_>) -> Option<Consequence> {
     let is_missing = has_nameless(now, &["metastore", "metastore-proxy", "metastore-address"]);
     let users = now.exposed("hms-client").chain(now.exposed("hiveserver2")).filter(|user| {
         is_missing || servers(now, "metastore-name", user).iter().any(|dns| !now.reaches(user, dns))
@@ -99,7 +96,8 @@ mod tests {
     fn sessions_name_registered_roles_and_keys() {
         let registry = Registry::builtin();
         let vocabulary = Vocabulary::of(&registry);
-        for (holder, server, ensemble, key) in super::SESSIONS {
+        for session in crate::systems::rows(|system| system.sessions) {
+            let super::Session { holder, server, ensemble, timeout_key: key } = *session;
             let [holder, ..] = [holder, server, ensemble].map(|it| registry.role(it).expect(it));
             assert!(vocabulary.keys_of(holder.family).contains_key(key), "{key}");
         }

@@ -3,31 +3,15 @@
 //! A rule applies only if a process that clients use has lost all of a dependency, or its quorum.
 //! Losing one of several redundant servers must not lengthen a run. A delay is an upper bound.
 
-mod disks;
-mod hdfs;
-mod kerberos;
-mod leases;
+pub(crate) mod disks;
+pub(crate) mod hdfs;
+pub(crate) mod kerberos;
+pub(crate) mod leases;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Placed;
-use hadr_runner::pending::{Consequence, Rules, Situation};
+use hadr_runner::pending::{Consequence, Situation};
 use hadr_scenario::warm_up::duration_of;
-
-inventory::submit!(Rules(&[
-    hdfs::edit_log_roll,
-    hdfs::dead_datanodes,
-    hdfs::router_expiry,
-    hdfs::wal_roll,
-    hdfs::stream_roll,
-    kerberos::ticket_expiry,
-    kerberos::drift_beyond_skew,
-    leases::session_expiry,
-    leases::pod_eviction,
-    leases::tablet_locations,
-    leases::database_connections,
-    leases::metastore_connections,
-    disks::unpurged_logs,
-]));
 
 /// A trend that takes longer to do harm is assumed to be noticed and corrected.
 const TREND_MAX: SimDuration = SimDuration::from_secs(7 * 86_400);

@@ -3,7 +3,7 @@
 //! The engine can inject any fault into any process. If the model lacks the mechanism through which
 //! the fault harms the real system, the run passes without having tested anything.
 
-mod table;
+pub(crate) mod common;
 #[cfg(test)]
 mod tests;
 
@@ -13,12 +13,12 @@ use hadr_scenario::Scenario;
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::ProcessSpec;
 
-use self::table::SYSTEMS;
 use crate::simplifications::Plan;
+use crate::systems::{self, INTEGRATIONS};
 
 /// Faults that act through the same mechanism.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Family {
+pub(crate) enum Family {
     Crash,
     Pause,
     Network,
@@ -68,7 +68,7 @@ impl Family {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Coverage {
+pub(crate) enum Coverage {
     Modelled,
     /// Why the real system is unaffected.
     Harmless(&'static str),
@@ -78,24 +78,25 @@ enum Coverage {
 
 /// Limits an exception to some of a family's faults.
 #[derive(Clone, Copy)]
-struct Condition {
-    text: &'static str,
-    holds: fn(&Plan<'_>, &Fault, &ProcessSpec) -> bool,
+pub(crate) struct Condition {
+    pub(crate) text: &'static str,
+    pub(crate) holds: fn(&Plan<'_>, &Fault, &ProcessSpec) -> bool,
 }
 
-struct Exception {
+pub(crate) struct Exception {
     roles: &'static [&'static str],
     families: &'static [Family],
     condition: Option<Condition>,
     coverage: Coverage,
 }
 
-struct Declaration {
-    system: &'static str,
+pub(crate) struct Declaration {
     /// For the system's daemons. Names each family once.
-    defaults: &'static [(&'static [Family], Coverage)],
+    pub(crate) defaults: &'static [(&'static [Family], Coverage)],
     /// The first that applies replaces the default.
-    exceptions: &'static [Exception],
+    pub(crate) exceptions: &'static [Exception],
+    /// Roles, each with what the real daemon does on a disk that is nearly full from the start.
+    pub(crate) watermarks: &'static [(&'static str, &'static str)],
 }
 
 impl Declaration {
@@ -107,15 +108,24 @@ impl Declaration {
 
 /// `None` for a system that a user of the library registered.
 fn coverage(plan: &Plan<'_>, fault: &Fault, process: &ProcessSpec) -> Option<Coverage> {
-    let (role, family) = (process.built_by.as_str(), Family::of(fault.kind.name())?);
+    let role = process.built_by.as_str();
+    let family = Family::of(fault.kind.name())?;
     let system = plan.registry.system_of(role)?.name;
-    let declared = SYSTEMS.iter().find(|declared| declared.system == system)?;
+    let declared = &INTEGRATIONS.iter().find(|one| one.system.name == system)?.coverage;
+
     let exception = declared.exceptions.iter().find(|one| {
         one.roles.contains(&role)
             && one.families.contains(&family)
             && one.condition.is_none_or(|condition| (condition.holds)(plan, fault, process))
     });
     exception.map(|one| one.coverage).or_else(|| declared.default_for(family))
+}
+
+fn passed_watermark(scenario: &Scenario, daemon: &ProcessSpec) -> Option<&'static str> {
+    let space = scenario.disk_space(&scenario.topology.hosts[daemon.host].name)?;
+    let mut watermarks = systems::rows(|system| system.coverage.watermarks);
+    let (_, effect) = watermarks.find(|(role, _)| *role == daemon.built_by)?;
+    (space.capacity.saturating_sub(space.used) <= space.capacity / 10).then_some(effect)
 }
 
 /// A surge is injected into clients, but it is their servers that may be overloaded.
@@ -138,7 +148,7 @@ pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
             let kind = standard_name("faults", fault.kind.name());
             affects(&plan, fault, daemon).then_some((kind, effect))
         });
-        let by_usage = table::passed_watermark(scenario, daemon).map(|it| ("disk.used", it));
+        let by_usage = passed_watermark(scenario, daemon).map(|it| ("disk.used", it));
 
         for gap in by_faults.chain(by_usage) {
             let role = daemon.built_by.as_str();
@@ -158,10 +168,10 @@ pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
 
 /// The system, family, roles, coverage and reason of each entry. Exceptions follow their default.
 pub(crate) fn rows(registry: &Registry) -> Vec<[String; 5]> {
-    let is_registered =
-        |declared: &&Declaration| registry.systems().iter().any(|it| it.name == declared.system);
+    let is_registered = |name| registry.systems().iter().any(|it| it.name == name);
     let mut rows = Vec::new();
-    for declared in SYSTEMS.iter().filter(is_registered) {
+    for integration in INTEGRATIONS.iter().filter(|one| is_registered(one.system.name)) {
+        let declared = &integration.coverage;
         for (family, name, _) in FAMILIES {
             let default = declared.default_for(family).map(|coverage| ("*", None, coverage));
             let exceptions = declared.exceptions.iter().filter(|it| it.families.contains(&family));
@@ -176,7 +186,8 @@ pub(crate) fn rows(registry: &Registry) -> Vec<[String; 5]> {
                 };
                 let condition = condition.map(|it| format!("{}: ", it.text)).unwrap_or_default();
                 rows.push(
-                    [declared.system, name, role, label, &(condition + reason)].map(String::from),
+                    [integration.system.name, name, role, label, &(condition + reason)]
+                        .map(String::from),
                 );
             }
         }

@@ -3,14 +3,13 @@ use hadr_scenario::definition::format::KINDS;
 
 use super::*;
 use crate::load::read_scenario;
+use crate::systems::integration::Integration;
 use crate::warnings::NOT_MODELLED;
 
 #[test]
 fn every_system_declares_every_kind_of_fault_once() {
     let registry = Registry::builtin();
-    assert_eq!(SYSTEMS.len(), registry.systems().len());
-    for (system, declared) in registry.systems().iter().zip(SYSTEMS) {
-        assert_eq!(system.name, declared.system);
+    for Integration { system, coverage: declared, .. } in INTEGRATIONS {
         for kind in KINDS {
             let family = Family::of(kind).expect(kind);
             let entries = declared.defaults.iter().filter(|(all, _)| all.contains(&family));

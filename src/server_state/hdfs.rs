@@ -6,38 +6,38 @@ use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::CLIENT_USES_ROUTERS;
 use hadr_status::{Report, View};
 
-use super::dependencies::{raft, reconnection, zookeeper};
 use super::servers::{
     Check, Servers, authentication, disk, is_latest, may_end, needs_repair, started,
 };
 use super::stores::DATANODE;
+use crate::systems::builtin::{etcd, zookeeper};
 
 /// The least that an operation needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Need {
+pub(crate) enum Need {
     ReadNamespace,
     WriteNamespace,
     Files,
 }
 
-pub(super) fn client(view: &dyn View, client: &Placed, need: Need) -> Check {
+pub(crate) fn client(view: &dyn View, client: &Placed, need: Need) -> Check {
     let routers = Servers::of(view, client, "router");
     if routers.all.is_empty() || !client.config.get(CLIENT_USES_ROUTERS) {
         return file_system(view, client, need);
     }
     routers.through(|router| {
         if is_latest(view, router, "router/safe-mode-entered", &["router/safe-mode-left"]) {
-            zookeeper(view, router)?;
+            zookeeper::needs(view, router)?;
             return may_end(format!("{} to leave safe mode", router.name));
         }
         file_system(view, &Placed { group: client.group.clone(), ..router.clone() }, need)
     })
 }
 
-pub(super) fn file_system(view: &dyn View, user: &Placed, need: Need) -> Check {
+pub(crate) fn file_system(view: &dyn View, user: &Placed, need: Need) -> Check {
     let namenodes = Servers::of(view, user, "namenode");
     if namenodes.all.iter().any(|one| one.built_by == "stateless-namenode") {
-        return namenodes.through(|namenode| raft(view, namenode, "etcd"));
+        return namenodes.through(|namenode| etcd::needs(view, namenode));
     }
     let Some(active) = namenodes.holder(Role::Active) else { return failover(view, &namenodes) };
     if need == Need::ReadNamespace {
@@ -88,12 +88,12 @@ fn failover(view: &dyn View, namenodes: &Servers<'_>) -> Check {
         controllers.all.iter().copied().find(|one| view.holds(one.process, Role::Controller));
     controllers.all.retain(|zkfc| namenodes.reachable().any(|one| one.host == zkfc.host));
     if !controllers.all.is_empty() {
-        namenodes.through(|namenode| zookeeper(view, namenode))?;
+        namenodes.through(|namenode| zookeeper::needs(view, namenode))?;
     }
     controllers.through(|zkfc| {
         let name = &zkfc.name;
         let rejoined = ["elector/won", "elector/quit", "zkfc/demoted"];
-        reconnection(view, zkfc, "elector/neutral", &rejoined)?;
+        zookeeper::reconnection(view, zkfc, "elector/neutral", &rejoined)?;
         if is_latest(view, zkfc, "zkfc/fence-failed", &["zkfc/fenced", "zkfc/promoted"]) {
             return needs_repair(format!(
                 "the fencing of the old active NameNode (every method of {name} failed)"

@@ -1,9 +1,9 @@
 //! Knows which stores and servers each built-in service depends on.
 
 mod dependencies;
-mod hdfs;
-mod servers;
-mod stores;
+pub(crate) mod hdfs;
+pub(crate) mod servers;
+pub(crate) mod stores;
 
 use hadr_core::model::Placed;
 use hadr_status::{Inspector, Probe, Shortfall, Store, View, Wait};
@@ -12,7 +12,8 @@ pub(crate) struct Builtin;
 
 impl Inspector for Builtin {
     fn stores<'a>(&self, view: &'a dyn View, client: &'a Placed) -> Vec<(Store, Vec<&'a Placed>)> {
-        stores::used_by(view, client)
+        let service = crate::systems::service(service_of(client));
+        service.map(|service| (service.stores)(view, client)).unwrap_or_default()
     }
 
     fn probe(&self, view: &dyn View, store: &Store) -> Option<Box<dyn Probe>> {
@@ -35,6 +36,6 @@ impl Inspector for Builtin {
     }
 }
 
-fn service_of(client: &Placed) -> &str {
+pub(crate) fn service_of(client: &Placed) -> &str {
     client.load.as_ref().map_or("", |load| &load.service)
 }

@@ -8,26 +8,26 @@ use hadr_status::{Outlook, ProcessState, Report, View, Wait};
 const NAMED_MAX: usize = 3;
 
 /// The first unmet need on the path of a request. Later ones may not matter, so they are not named.
-pub(super) type Check<T = ()> = Result<T, Wait>;
+pub(crate) type Check<T = ()> = Result<T, Wait>;
 
-pub(super) fn needs_repair<T>(what: impl Into<String>) -> Check<T> {
+pub(crate) fn needs_repair<T>(what: impl Into<String>) -> Check<T> {
     Err(Wait::new(Outlook::NeedsRepair, what))
 }
 
-pub(super) fn may_end<T>(what: impl Into<String>) -> Check<T> {
+pub(crate) fn may_end<T>(what: impl Into<String>) -> Check<T> {
     Err(Wait::new(Outlook::MayEnd, what))
 }
 
-pub(super) struct Servers<'a> {
+pub(crate) struct Servers<'a> {
     view: &'a dyn View,
     user: &'a Placed,
     role: &'static str,
-    pub(super) all: Vec<&'a Placed>,
+    pub(crate) all: Vec<&'a Placed>,
 }
 
 impl<'a> Servers<'a> {
     /// The servers that `user` is configured with, or to which its DNS names now point.
-    pub(super) fn of(view: &'a dyn View, user: &'a Placed, role: &'static str) -> Servers<'a> {
+    pub(crate) fn of(view: &'a dyn View, user: &'a Placed, role: &'static str) -> Servers<'a> {
         let (population, own) = (view.population(), user.group.as_deref());
         let names = match (role, user.role.as_str()) {
             ("namenode", "metastore") if population.of_group(role, own).next().is_none() => {
@@ -51,8 +51,9 @@ impl<'a> Servers<'a> {
                 let serves = |one: &&Placed| one.group.is_none() || one.group.as_deref() == group;
                 population.of_role(role).filter(serves).collect()
             }
-            "namenode" | "zookeeper" | "resourcemanager" | "hiveserver2" | "etcd"
-            | "elasticsearch" | "kafka-broker" | "hbase-master" | "hbase-regionserver" => {
+            _ if serving.is_empty()
+                && crate::systems::role(role).is_some_and(|it| it.is_shared) =>
+            {
                 population.serving_or_first(role, group)
             }
             _ => serving,
@@ -60,21 +61,21 @@ impl<'a> Servers<'a> {
         Servers { view, user, role, all }
     }
 
-    pub(super) fn reachable(&self) -> impl Iterator<Item = &'a Placed> {
+    pub(crate) fn reachable(&self) -> impl Iterator<Item = &'a Placed> {
         self.all.iter().copied().filter(|one| self.view.reaches(self.user.process, one.process))
     }
 
-    pub(super) fn running(&self) -> impl Iterator<Item = &'a Placed> {
+    pub(crate) fn running(&self) -> impl Iterator<Item = &'a Placed> {
         self.all.iter().copied().filter(|one| self.view.state(one.process) == ProcessState::Running)
     }
 
     /// A reachable server that claims the role.
-    pub(super) fn holder(&self, role: Role) -> Option<&'a Placed> {
+    pub(crate) fn holder(&self, role: Role) -> Option<&'a Placed> {
         self.reachable().find(|one| self.view.holds(one.process, role))
     }
 
     /// Fails if the scenario has such servers and none is reachable.
-    pub(super) fn any(&self) -> Check {
+    pub(crate) fn any(&self) -> Check {
         if self.all.is_empty() || self.reachable().next().is_some() {
             return Ok(());
         }
@@ -83,7 +84,7 @@ impl<'a> Servers<'a> {
     }
 
     /// Passes if a request could succeed through any reachable server.
-    pub(super) fn through(&self, check: impl Fn(&'a Placed) -> Check) -> Check {
+    pub(crate) fn through(&self, check: impl Fn(&'a Placed) -> Check) -> Check {
         self.any()?;
         let results = self.reachable().map(|server| {
             check(server)?;
@@ -93,13 +94,13 @@ impl<'a> Servers<'a> {
     }
 
     /// Fails unless the user reaches a majority, as the writer of a quorum journal must.
-    pub(super) fn majority(&self) -> Check {
+    pub(crate) fn majority(&self) -> Check {
         self.require_majority(self.reachable().count())?;
         self.disks()
     }
 
     /// Fails if stalled or full disks leave no majority that can write.
-    pub(super) fn disks(&self) -> Check {
+    pub(crate) fn disks(&self) -> Check {
         let disks = || self.running().map(|server| disk(self.view, server));
         if self.all.len() / 2 < disks().flatten().count() {
             return Ok(());
@@ -108,12 +109,12 @@ impl<'a> Servers<'a> {
     }
 
     /// Fails if any reachable server's disk is stalled or full.
-    pub(super) fn every_disk(&self) -> Check {
+    pub(crate) fn every_disk(&self) -> Check {
         self.reachable().try_for_each(|server| disk(self.view, server))
     }
 
     /// Fails unless some server reaches a majority of them.
-    pub(super) fn quorum(&self) -> Check {
+    pub(crate) fn quorum(&self) -> Check {
         let reached = |from: &Placed| {
             self.all.iter().filter(|to| self.view.reaches(from.process, to.process)).count()
         };
@@ -132,7 +133,7 @@ impl<'a> Servers<'a> {
     }
 
     /// Fails unless a reachable server claims the role. Returns `None` without such servers.
-    pub(super) fn leader(&self, role: Role) -> Check<Option<&'a Placed>> {
+    pub(crate) fn leader(&self, role: Role) -> Check<Option<&'a Placed>> {
         self.any()?;
         if self.all.is_empty() || self.holder(role).is_some() {
             return Ok(self.holder(role));
@@ -145,7 +146,7 @@ impl<'a> Servers<'a> {
     }
 
     /// Fails if the holder of the role is running where the user cannot reach it.
-    pub(super) fn no_holder_cut_off(&self, role: Role) -> Check {
+    pub(crate) fn no_holder_cut_off(&self, role: Role) -> Check {
         let holder = self.running().find(|one| self.view.holds(one.process, role));
         holder.filter(|_| self.holder(role).is_none()).map_or(Ok(()), |holder| {
             may_end(format!("a connection to {}, which is still {}", holder.name, role.name()))
@@ -160,7 +161,7 @@ impl<'a> Servers<'a> {
     }
 
     /// Says why each unreachable server is so.
-    pub(super) fn absences(&self) -> String {
+    pub(crate) fn absences(&self) -> String {
         let absent =
             self.all.iter().filter(|one| !self.view.reaches(self.user.process, one.process));
         let absent = absent.map(|Placed { name, process, .. }| match self.view.state(*process) {
@@ -173,20 +174,20 @@ impl<'a> Servers<'a> {
     }
 }
 
-pub(super) fn abridged(mut items: impl Iterator<Item = String>, separator: &str) -> String {
+pub(crate) fn abridged(mut items: impl Iterator<Item = String>, separator: &str) -> String {
     let mut named = Vec::from_iter(items.by_ref().take(NAMED_MAX));
     named.extend(Some(items.count()).filter(|more| 0 < *more).map(|more| format!("{more} more")));
     named.join(separator)
 }
 
 /// Whether the process has recorded `event`, and none of `ends` since.
-pub(super) fn is_latest(view: &dyn View, process: &Placed, event: &str, ends: &[&str]) -> bool {
+pub(crate) fn is_latest(view: &dyn View, process: &Placed, event: &str, ends: &[&str]) -> bool {
     let at = |name| view.last_event(process.process, EventName::named(name));
     at(event).is_some() && ends.iter().all(|end| at(end) < at(event))
 }
 
 /// Time does not repair a disk, but a peer with a working one may take over.
-pub(super) fn disk(view: &dyn View, server: &Placed) -> Check {
+pub(crate) fn disk(view: &dyn View, server: &Placed) -> Check {
     let Some(what) = disk_fault(view, server) else { return Ok(()) };
     let can_take_over = |peer: &Placed| {
         (&peer.role, &peer.group) == (&server.role, &server.group)
@@ -206,7 +207,7 @@ fn disk_fault(view: &dyn View, Placed { name, process, .. }: &Placed) -> Option<
     view.is_disk_full(*process).then(|| format!("space on the full disk of {name}"))
 }
 
-pub(super) fn started(view: &dyn View, server: &Placed) -> Check {
+pub(crate) fn started(view: &dyn View, server: &Placed) -> Check {
     if view.reports(server.process).contains(&Report::Starting) {
         return may_end(format!("{} to finish starting", server.name));
     }
@@ -214,7 +215,7 @@ pub(super) fn started(view: &dyn View, server: &Placed) -> Check {
 }
 
 /// Fails if the process's last login, or its last handshake with a reachable server, failed.
-pub(super) fn authentication(view: &dyn View, process: &Placed) -> Check {
+pub(crate) fn authentication(view: &dyn View, process: &Placed) -> Check {
     for report in view.reports(process.process) {
         if report == Report::LoginFailed {
             Servers::of(view, process, "kdc").any()?;

@@ -13,7 +13,7 @@ mod protection;
 mod remedy;
 mod rpo;
 mod rto;
-mod stores;
+pub(crate) mod stores;
 mod trials;
 
 use std::collections::BTreeMap;

@@ -13,7 +13,7 @@ const KUDU: &str = "kudu";
 const NAMENODE: &str = "namenode";
 const KUDU_MASTER: &str = "kudu-master";
 /// The roles of which each process holds only some of the data.
-const SHARDED: [&str; 4] = ["datanode", "kudu-tserver", "kafka-broker", "elasticsearch"];
+pub const SHARDED: [&str; 4] = ["datanode", "kudu-tserver", "kafka-broker", "elasticsearch"];
 
 type Group<'a> = Option<&'a str>;
 
@@ -112,6 +112,11 @@ pub(crate) fn is_dataless_node(design: &Scenario, process: &ProcessSpec) -> bool
         && design.settings.config_of(process).written("node.roles").is_some_and(lacks_data)
 }
 
+/// Whether there is a rule for where the service keeps its data.
+pub fn knows_stores_of(service: &str, design: &Scenario, registry: &Registry) -> bool {
+    Finder { design, registry }.known_stores(service, None).is_some()
+}
+
 /// Resolves groups and settings as the models do.
 #[derive(Clone, Copy)]
 pub(super) struct Finder<'a> {
@@ -123,8 +128,22 @@ impl<'a> Finder<'a> {
     /// The stores that a client of `service` needs. It writes to the first.
     pub(super) fn stores(self, service: &str, client: &'a ProcessSpec) -> Vec<Store> {
         let group = self.group(client);
+        let mut stores = self.known_stores(service, group).unwrap_or_default();
+        stores.retain(|store| !store.home().parts.is_empty());
+
+        // Nothing is known about the storage of a custom system, so its servers stand for it.
+        if stores.is_empty()
+            && let Some(spec) = self.registry.services().find(|spec| spec.name == service)
+        {
+            stores.push(self.alone(spec.needs, &[spec.needs], group));
+        }
+        stores
+    }
+
+    /// `None` for the service of a custom system.
+    fn known_stores(self, service: &str, group: Group<'a>) -> Option<Vec<Store>> {
         let files = || self.hdfs(service, group, true);
-        let mut stores = match service.split_once('-').unwrap_or_default() {
+        let stores = match service.split_once('-').unwrap_or_default() {
             (HDFS, "write" | "read" | "stream") => vec![files()],
             (HDFS, _) => vec![self.hdfs(service, group, false)],
             ("hms", _) | ("hive" | "sql", "ddl" | "describe") => vec![self.metastore(group)],
@@ -143,17 +162,9 @@ impl<'a> Finder<'a> {
                 let holders = [self.serving("resourcemanager", group), ensemble].concat();
                 vec![unreplicated("yarn", holders)]
             }
-            _ => Vec::new(),
+            _ => return None,
         };
-        stores.retain(|store| !store.home().parts.is_empty());
-
-        // Nothing is known about the storage of a custom system, so its servers stand for it.
-        if stores.is_empty()
-            && let Some(spec) = self.registry.services().find(|spec| spec.name == service)
-        {
-            stores.push(self.alone(spec.needs, &[spec.needs], group));
-        }
-        stores
+        Some(stores)
     }
 
     /// The value of a duration, or its default.
