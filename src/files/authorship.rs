@@ -20,7 +20,7 @@ const CSV_HEADERS: &[&str] = &[
     "architecture,disaster,seed,service,rto_s,rto_censored,rto_first_s,ack_gap_s,noticed,outages,\
      unavailable_s,acked,failed,unknown,rpo_s,rpo_censored,lost_acked,lost_bytes,\
      split_brain_grade,dual_belief_s,stale_reads,conflicting_writes,verdict,digest,history_digest",
-    "request,client,service,start_s,end_s,",
+    "request,client,service,start_s,end_s,latency_s,outcome,censored,write,bytes,lost",
 ];
 
 /// How each kind of file starts, as patterns of [`starts_like`].

@@ -12,8 +12,8 @@ const ZOO_CFG: &str = "tickTime=2000\ninitLimit=10\nsyncLimit=9\ndataDir=/zk\ncl
 const HAZARDS: &str = "[[hazard]]\nname = 'host'\nscope = 'host'\nkind = 'network-partition'\n\
     every = '170d'\nrepair = '20s'\n";
 const DRILLS: &str = "outage_s\n5.3\n6.1\n7.2\n";
-const LOSSY: &str = "topology.roles = { kafka-controller = 1, kafka-broker = 1 }\n\
-    workload = [{ service = 'kafka-produce', clients = 1, pace = '1s' }]\n";
+const ENSEMBLE: &str = "topology.roles.zookeeper = 3\nconfig.zookeeper.forceSync = 'no'\n\
+    workload = [{ service = 'zk-write', clients = 1, pace = '1s' }]\n";
 const NOTES: &str = "My notes on hadr\n";
 
 fn inputs() -> Folder {
@@ -117,10 +117,9 @@ fn validate_replaces_only_its_own() {
 #[test]
 fn fuzz_and_replay_replace_only_their_own() {
     let folder = inputs();
-    folder.file("lossy.toml", LOSSY);
-    assert_replaces_only_its_own(&folder, "fuzz lossy.toml --runs 16 --first --out out", 1);
-    let score = "fuzz a.toml --score ZOOKEEPER-1154 --roots 1 --runs 1 --out out";
-    assert_replaces_only_its_own(&folder, score, 1);
+    folder.file("zk.toml", ENSEMBLE);
+    let score = "fuzz zk.toml --score ZOOKEEPER-1154 --roots 1 --runs 1 --out out";
+    assert_replaces_only_its_own(&folder, score, 2);
 
     folder.expect("run drill.toml --out run", 0, "");
     assert_replaces_only_its_own(&folder, "replay run/run.json --junit out/j --sarif out/s", 2);

@@ -28,7 +28,7 @@ fn value_without_a_separator_is_hidden() {
     assert_hidden("zoo.cfg", "tickTime=2000\nclientPort=2181\ndataDir=/z", &["ssl.password'@'"]);
 
     let start = "<configuration>\
-        <property><name>fs.defaultFS</name><value>hdfs://a</value></property>";
+        <property><name>fs.defaultFS</name><value>hdfs://a:8020</value></property>";
     let property = "<property><name>a.password=@</name></property></configuration>";
     assert_hidden("core-site.xml", start, &[property]);
 }
