@@ -49,7 +49,7 @@ pub(crate) enum Exemption {
     Background,
     /// It is assessed as the role that it replaces.
     Substitute,
-    /// It stands for operators, or runs the commands of a failover.
+    /// It stands for operators, or for the tools that coordinate a failover.
     Tool,
     /// It stands for an application or a benchmark.
     Workload,

@@ -20,6 +20,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         ("site-failover", Exemption::Tool),
         ("impala-operations", Exemption::Tool),
         ("systemctl", Exemption::Tool),
+        ("lease-arbiter", Exemption::Tool),
         ("gslb", Exemption::Address),
     ],
     failures: &[],

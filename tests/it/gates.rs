@@ -65,8 +65,14 @@ fn interrupted_fuzzing_is_inconclusive() {
 #[test]
 fn rejected_job_removes_stale_report() {
     let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
+    let [out, junit] = ["out", "junit.xml"].map(|name| folder.path(name).display().to_string());
     for command in ["fuzz", "replay", "compare"] {
-        let junit = folder.file("junit.xml", "<testsuite failures='0'/>");
+        assert_eq!(
+            outcome(&["compare", &design, "--runs=1", "--out", &out, "--junit", &junit]).2,
+            0
+        );
+        assert!(folder.read("junit.xml").contains("failures=\"0\""));
         assert_eq!(outcome(&[command, "nowhere.toml", "--junit", &junit]).2, 2);
         assert!(!std::path::Path::new(&junit).exists(), "{command}");
     }

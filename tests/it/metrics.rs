@@ -79,7 +79,7 @@ fn scraping_does_not_change_the_result() {
 }
 
 #[test]
-#[ignore = "needs promtool: `.ci/run` runs it"]
+#[ignore = "run by .ci/run: needs promtool"]
 fn promtool_loads_every_sample() {
     let folder = Folder::new();
     folder.expect(&format!("{KILL} --metrics run.om --metrics-interval 5s"), 0, "");
@@ -89,7 +89,7 @@ fn promtool_loads_every_sample() {
 }
 
 #[test]
-#[ignore = "needs promtool: `.ci/run` runs it"]
+#[ignore = "run by .ci/run: needs promtool"]
 fn alerts_fire_as_the_guide_says() {
     let (guide, folder) = (include_str!("../../docs/guides/alerts.md"), Folder::new());
     let block = |start| guide.split(start).nth(1).unwrap().split("```").next().unwrap();
@@ -111,7 +111,7 @@ fn bad_options_are_rejected_and_lose_nothing() {
     let folder = Folder::new();
     folder.file("rules.yml", "groups: []\n");
     for (flags, error) in [
-        ("--metrics rules.yml", "not an OpenMetrics file"),
+        ("--metrics rules.yml", "rules.yml: the output would overwrite this file"),
         ("--metrics m --alert-rules none.yml", "none.yml: no such file"),
         ("--metrics m --metrics-interval 0", "from 1ms"),
     ] {
@@ -121,6 +121,7 @@ fn bad_options_are_rejected_and_lose_nothing() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn run_page_plots_the_main_metrics() {
     let folder = Folder::new();
     folder.expect(&format!("{KILL} --html run.html"), 0, "");

@@ -121,8 +121,7 @@ fn fuzz_and_replay_replace_only_their_own() {
     let score = "fuzz zk.toml --score ZOOKEEPER-1154 --roots 1 --runs 1 --out out";
     assert_replaces_only_its_own(&folder, score, 2);
 
-    folder.expect("run drill.toml --out run", 0, "");
-    assert_replaces_only_its_own(&folder, "replay run/run.json --junit out/j --sarif out/s", 2);
+    assert_replaces_only_its_own(&folder, "replay drill.toml --junit out/j --sarif out/s", 2);
 }
 
 #[test]
