@@ -8,8 +8,8 @@ use hadr_core::rpc::retry::{Failure, MethodClass, Observed};
 
 use super::data_transfer::{Allocated, BlockId, Nodes};
 pub use super::datanode_protocol::LocatedBlock;
+use super::encoding::Call;
 use super::ha_service::ServiceState;
-use super::lease_calls::LeaseCall;
 
 /// `ClientProtocol`, version 1.
 #[derive(Clone, Copy, Debug)]
@@ -294,7 +294,7 @@ impl RpcInterface for ClientNamenode {
     type StateId = Option<u64>;
 
     fn method(request: &ClientRequest) -> &'static str {
-        if let Some((call, _)) = LeaseCall::of(request) {
+        if let Call::Lease(call, _) = Call::decode(*request) {
             return call.method();
         }
         match request {

@@ -8,11 +8,10 @@ pub mod data_transfer;
 pub mod datanode_protocol;
 #[doc(hidden)]
 pub mod delegation_token;
-pub(crate) mod directory_calls;
+pub(crate) mod encoding;
 pub mod ha_service;
 pub mod jmx;
 pub mod journal_http;
-pub(crate) mod lease_calls;
 pub mod namenode_protocol;
 pub mod nfs;
 pub mod nn_http;
@@ -23,7 +22,7 @@ pub mod zkfc_protocol;
 
 use hadr_core::model::InterfaceSpec;
 
-pub use self::directory_calls::rename_directory;
+pub use self::encoding::rename_directory;
 pub use self::stream_transfer::StreamRecord;
 pub use super::clients::{default_file_system, file_system};
 pub use super::streaming::{StreamClient, StreamEvent, StreamOutcome};

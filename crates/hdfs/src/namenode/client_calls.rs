@@ -19,19 +19,17 @@ use super::journals::JournalOp;
 use super::options::EDITS_PER_CALL_MAX;
 use super::procedures::ProcedureId;
 use super::shared_journal::{FlushBatch, SharedJournal};
-use super::{NameNode, ROLE_ACTIVE, action_checks, tags, tracepoints};
+use super::{NameNode, ROLE_ACTIVE, action_checks, tags, tokens, tracepoints};
 use crate::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
 };
 use crate::api::delegation_token::TokenCall;
-use crate::api::directory_calls::{NON_RECURSIVE, WHOLE_DIRECTORY};
+use crate::api::encoding::{Call, OPEN_CONTENT, STREAMED_CONTENT};
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::QueueFull;
 use crate::protocol::namenode::leases::Holder;
-use crate::protocol::namenode::namespace::{
-    Change, Inode, Kind, Name, ROOT, Refusal, STREAMED_CONTENT,
-};
+use crate::protocol::namenode::namespace::{Change, Inode, Kind, Name, ROOT, Refusal};
 use crate::protocol::namenode::retry_cache::{Admission, CallKey};
 use crate::protocol::namenode::snapshots::Changed;
 use crate::protocol::namenode::transition::{HaState, StepOutcome};
@@ -47,7 +45,7 @@ pub(super) struct ClientCall {
     from: ProcessId,
     /// The client id, used as the lease holder.
     client: u64,
-    request: ClientRequest,
+    request: Call,
     /// Whether an earlier attempt of the same call is still executing.
     is_duplicate_waiting: bool,
 }
@@ -75,8 +73,8 @@ pub(super) const fn path(file: FilePath) -> [Name; 2] {
 }
 
 fn status(inode: Inode) -> FileStatus {
-    // An open file does not have its final length yet.
-    let content = if inode.kind == (Kind::File { complete: false }) { 0 } else { inode.content };
+    let is_open = inode.kind == Kind::File { complete: false };
+    let content = if is_open { OPEN_CONTENT } else { inode.content };
     FileStatus { directory: inode.kind == Kind::Directory, content: ContentHash(content) }
 }
 
@@ -118,18 +116,20 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return;
         }
         let rules = self.options.rules;
-        if let Err(error) = self.check_request(&call.request)
+        let request = Call::decode(call.request);
+        if let Err(error) = self.check_request(&request)
             && (rules.checks_role_first || self.state == HaState::Initializing)
         {
             return self.reply_now(call.reply_to, Err(error), ctx);
         }
         let is_at_most_once = call.request.class() == MethodClass::AtMostOnce
-            && (rules.deletes_once || !matches!(call.request, ClientRequest::Delete { .. }));
+            && (rules.deletes_once
+                || !matches!(request, Call::Plain(ClientRequest::Delete { .. })));
         let key = is_at_most_once
             .then(|| CallKey { client: call.client.0, call: u64::from(call.attempt.call.0) });
         self.last_call_id += 1;
         let id = self.last_call_id;
-        let Incoming { reply_to, from, client, request, .. } = call;
+        let Incoming { reply_to, from, client, .. } = call;
         let (client, is_duplicate_waiting) = (client.0, false);
         self.calls
             .insert(id, ClientCall { reply_to, key, from, client, request, is_duplicate_waiting });
@@ -137,9 +137,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     /// `checkOperation`: both before and under the lock.
-    fn check_request(&self, request: &ClientRequest) -> Result<(), RemoteException> {
+    fn check_request(&self, call: &Call) -> Result<(), RemoteException> {
         let allows_stale_reads = self.state == HaState::Observer;
-        if allows_stale_reads && request.is_coordinated() { Ok(()) } else { self.check_operation() }
+        let is_coordinated = matches!(call, Call::Plain(request) if request.is_coordinated());
+        if allows_stale_reads && is_coordinated { Ok(()) } else { self.check_operation() }
     }
 
     /// `checkOperation` for calls that require an active NameNode.
@@ -204,14 +205,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// the wait.
     pub(super) fn on_call_locked(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let call = self.calls.get(&id).expect("the call is pending");
-        let write = call.request.is_write();
         if let Err(error) = self.check_request(&call.request)
             && self.options.rules.checks_role_again
         {
             return self.end_call(id, Err(error), ctx);
         }
-        if !write {
-            let (request, from) = (call.request, call.from);
+        if let Some(request) = call.request.as_read() {
+            let from = call.from;
             ctx.work_on(self.options.costs.read);
             let response = self.read((request, from), id, ctx);
             if let ClientResponse::Locations(Some(blocks)) = &response
@@ -336,24 +336,55 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
+    /// Applies a write to the tree, and leaves its changes in `scratch`.
     fn change(
         &mut self,
-        request: ClientRequest,
+        call: Call,
         (from, client): (ProcessId, u64),
         ctx: &Ctx<'_>,
     ) -> CallResult {
         let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
         scratch.clear();
         let mut log = |change| scratch.push(change);
-        if let Some(call) = TokenCall::decode(&request) {
-            return super::tokens::execute(
-                call,
-                tree,
-                &self.setup.config,
-                ctx.calendar_time(),
-                log,
-            );
-        }
+        let done = match call {
+            Call::Plain(request) => return self.change_plain(request, (from, client), ctx),
+            Call::Token { token, is_renewal } => {
+                let call = TokenCall { token, is_renewal };
+                return tokens::execute(call, tree, &self.setup.config, ctx.calendar_time(), log);
+            }
+            Call::Lease(call, file) => {
+                let blocks = self.blocks.as_mut().ok_or(RemoteException::Other(NO_DATANODE))?;
+                let now = ctx.now().monotonic;
+                let (done, changes) = blocks.lease_call(call, file, Holder(client), tree, now)?;
+                for change in changes {
+                    tree.apply(change);
+                    log(change);
+                }
+                Ok(done)
+            }
+            Call::CreateStreamNonRecursive(file)
+                if tree.lookup(&[Name(file.directory)]).is_none() =>
+            {
+                Err(Refusal::NotFound)
+            }
+            Call::CreateStream(file) | Call::CreateStreamNonRecursive(file) => {
+                tree.create(&path(file), STREAMED_CONTENT, false, log).map(|_| true)
+            }
+            Call::RenameDirectory { from, to } => {
+                tree.rename(&[Name(from)], &[Name(to)], log).map(|()| true)
+            }
+        };
+        done.map(ClientResponse::Done).map_err(exception)
+    }
+
+    fn change_plain(
+        &mut self,
+        request: ClientRequest,
+        (from, client): (ProcessId, u64),
+        ctx: &Ctx<'_>,
+    ) -> CallResult {
+        let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
+        let mut log = |change| scratch.push(change);
         let done = match request {
             ClientRequest::Mkdirs { path: file_path, content } => {
                 tree.mkdirs(&path(file_path), content.0, log).map(|_| true)
@@ -365,13 +396,6 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             ClientRequest::Delete { path: file_path } => tree.delete(&path(file_path), true, log),
             ClientRequest::MoveToTrash { path: file_path } => {
                 tree.move_to_trash(path(file_path), log)
-            }
-            ClientRequest::Rename { from, to } if from.name == WHOLE_DIRECTORY => {
-                tree.rename(&[Name(from.directory)], &[Name(to.directory)], log).map(|()| true)
-            }
-            ClientRequest::StartFile { path: file_path, content: NON_RECURSIVE } => {
-                tree.lookup(&[Name(file_path.directory)]).ok_or(exception(Refusal::NotFound))?;
-                tree.create(&path(file_path), STREAMED_CONTENT, false, log).map(|_| true)
             }
             ClientRequest::Rename { from, to } => {
                 tree.rename(&path(from), &path(to), log).map(|()| true)

@@ -9,19 +9,10 @@ use hadr_core::rpc::hadoop_ipc::RemoteException;
 
 use super::client_calls::CallResult;
 use crate::api::delegation_token::{TOKEN_EXPIRED, TOKEN_UNKNOWN, TokenCall};
+use crate::api::encoding::{TOKEN_INODE, TOKEN_PARENT, TokenEntry, encode_expiry};
 use crate::keys::security::{TOKEN_MAX_LIFETIME, TOKEN_RENEW_INTERVAL};
-use crate::protocol::namenode::namespace::{Change, InodeId, Name, Namespace};
+use crate::protocol::namenode::namespace::{Change, Namespace};
 use crate::protocol::namenode::transition::HaState;
-
-/// Ids below the root's are reserved.
-const TOKENS: InodeId = InodeId(1);
-const TOKEN: InodeId = InodeId(2);
-/// An entry's name holds the token above its expiry. Its content is the latest possible expiry.
-const EXPIRY_MASK: u64 = u32::MAX as u64;
-
-fn name_of(token: u32, expiry_s: u64) -> Name {
-    Name(u64::from(token) << 32 | expiry_s)
-}
 
 const fn seconds(time: Wall) -> u64 {
     time.as_nanos() / 1_000_000_000
@@ -29,10 +20,10 @@ const fn seconds(time: Wall) -> u64 {
 
 /// The current and the latest possible expiry of a valid token, in seconds.
 fn find(tree: &Namespace, token: u32, now: Wall) -> Result<(u64, u64), &'static str> {
-    let (entries, _) = tree.list(TOKENS, Some(name_of(token, 0)), 1);
-    let entry = entries.first().filter(|(name, _)| name.0 >> 32 == u64::from(token));
-    let (name, inode) = entry.ok_or(TOKEN_UNKNOWN)?;
-    let expiry_s = name.0 & EXPIRY_MASK;
+    let (entries, _) = tree.list(TOKEN_PARENT, Some(TokenEntry { token, expiry_s: 0 }.encode()), 1);
+    let first = entries.first().map(|(name, inode)| (TokenEntry::decode(*name), inode));
+    let (TokenEntry { expiry_s, .. }, inode) =
+        first.filter(|(entry, _)| entry.token == token).ok_or(TOKEN_UNKNOWN)?;
     (seconds(now) < expiry_s).then_some((expiry_s, inode.content)).ok_or(TOKEN_EXPIRED)
 }
 
@@ -45,24 +36,29 @@ pub(super) fn execute(
     now: Wall,
     mut log: impl FnMut(Change),
 ) -> CallResult {
-    let [renewed_s, latest_s] = [TOKEN_RENEW_INTERVAL, TOKEN_MAX_LIFETIME]
-        .map(|key| (seconds(now) + config.get(key).as_millis() / 1_000).min(EXPIRY_MASK));
+    let [renewed_s, latest_s] = [TOKEN_RENEW_INTERVAL, TOKEN_MAX_LIFETIME].map(|key| {
+        (seconds(now) + config.get(key).as_millis() / 1_000).min(TokenEntry::EXPIRY_MAX_S)
+    });
+    let name_of = |expiry_s| TokenEntry { token, expiry_s }.encode();
     let (change, expiry_s) = match find(tree, token, now) {
         Ok((before_s, latest_s)) => {
             let expiry_s = renewed_s.min(latest_s);
-            let [from, to] = [before_s, expiry_s].map(|time| (TOKENS, name_of(token, time)));
+            let [from, to] = [before_s, expiry_s].map(|time| (TOKEN_PARENT, name_of(time)));
             (Change::Rename { from, to }, expiry_s)
         }
         Err(TOKEN_UNKNOWN) if !is_renewal => {
             let expiry_s = renewed_s.min(latest_s);
-            let name = name_of(token, expiry_s);
-            (Change::Mkdir { parent: TOKENS, name, inode: TOKEN, content: latest_s }, expiry_s)
+            let name = name_of(expiry_s);
+            (
+                Change::Mkdir { parent: TOKEN_PARENT, name, inode: TOKEN_INODE, content: latest_s },
+                expiry_s,
+            )
         }
         Err(exception) => return Err(RemoteException::Other(exception)),
     };
     tree.apply(change);
     log(change);
-    Ok(TokenCall::response(expiry_s))
+    Ok(encode_expiry(expiry_s))
 }
 
 /// `retriableRetrievePassword`. A NameNode that is becoming active may not have read the edit yet.

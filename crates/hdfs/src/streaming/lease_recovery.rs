@@ -9,7 +9,7 @@ use super::StreamOutcome;
 use super::events::{FILE_RECOVERED, LEASE_RECOVERED};
 use super::io::Io;
 use crate::api::client_namenode::{ClientRequest, ClientResponse, FILE_NOT_FOUND};
-use crate::api::lease_calls::LeaseCall;
+use crate::api::encoding::{Call, LeaseCall};
 
 /// `hbase.lease.recovery.first.pause`
 const FIRST_PAUSE: SimDuration = SimDuration::from_secs(4);
@@ -43,7 +43,7 @@ impl LeaseRecovery {
         }
         self.next_attempt = now + ATTEMPT_TIMEOUT.times(self.attempts);
         self.attempts += 1;
-        io.call(LeaseCall::RecoverLease.request(io.path));
+        io.call(Call::Lease(LeaseCall::RecoverLease, io.path).encode());
     }
 
     pub(super) fn on_namenode(&self, result: &Result<ClientResponse, &str>, io: &mut Io<'_, '_>) {

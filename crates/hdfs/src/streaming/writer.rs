@@ -4,7 +4,6 @@
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{Monotonic, SimDuration};
-use hadr_core::history::ContentHash;
 use hadr_core::mutation;
 
 use super::StreamOutcome;
@@ -18,10 +17,8 @@ use crate::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NOT_REPLICATED_YET,
 };
 use crate::api::data_transfer::{Allocated, Nodes, PoolBlock};
-use crate::api::directory_calls::NON_RECURSIVE;
-use crate::api::lease_calls::LeaseCall;
+use crate::api::encoding::{Call, LeaseCall};
 use crate::api::stream_transfer::{OpenBlock, PipelineStage, StreamMessage};
-use crate::protocol::namenode::namespace::STREAMED_CONTENT;
 use crate::streams::{MAX_BACKOFF, RECOVERIES_MAX, REPLACEMENTS_MAX};
 
 /// `dfs.client.write.exclude.nodes.cache.expiry.interval.millis`
@@ -81,12 +78,12 @@ pub(super) struct Writer {
 
 impl Writer {
     pub(super) fn create(io: &mut Io<'_, '_>) -> Writer {
-        io.call(ClientRequest::StartFile { path: io.path, content: ContentHash(STREAMED_CONTENT) });
+        io.call(Call::CreateStream(io.path).encode());
         Writer::default()
     }
 
     pub(super) fn create_log(fails_fast: bool, io: &mut Io<'_, '_>) -> Writer {
-        io.call(ClientRequest::StartFile { path: io.path, content: NON_RECURSIVE });
+        io.call(Call::CreateStreamNonRecursive(io.path).encode());
         Writer { is_log: true, fails_fast, ..Writer::default() }
     }
 
@@ -95,7 +92,7 @@ impl Writer {
     }
 
     pub(super) fn append(io: &mut Io<'_, '_>) -> Writer {
-        io.call(LeaseCall::Append.request(io.path));
+        io.call(Call::Lease(LeaseCall::Append, io.path).encode());
         Writer { is_reopening: true, ..Writer::default() }
     }
 
@@ -135,7 +132,8 @@ impl Writer {
         if !self.queue.acknowledged.is_empty()
             && mutation!("streaming/no-fsync-call", !self.is_persisted, false)
         {
-            return self.call(State::Persisting, LeaseCall::Fsync.request(io.path), io);
+            let fsync = Call::Lease(LeaseCall::Fsync, io.path).encode();
+            return self.call(State::Persisting, fsync, io);
         }
         self.report_flushes(io);
         let was_idle = self.queue.in_flight().len() == 0;

@@ -15,7 +15,7 @@ mod dump;
 mod elector_driver;
 mod monitor;
 pub mod node_info;
-mod record;
+pub(crate) mod record;
 mod rpc_server;
 pub mod settings;
 mod start;

@@ -19,9 +19,9 @@ pub(super) struct Claim {
 pub(super) const HEALTH: EventName = EventName::named("zkfc/health");
 pub(super) const WON: EventName = EventName::named("elector/won");
 pub(super) const QUIT: EventName = EventName::named("elector/quit");
-pub(super) const NEUTRAL: EventName = EventName::named("elector/neutral");
+pub const NEUTRAL: EventName = EventName::named("elector/neutral");
 pub(super) const BREADCRUMB: EventName = EventName::named("elector/breadcrumb");
-pub(super) const SHOULD_FENCE: EventName = EventName::named("zkfc/should-fence");
+pub const SHOULD_FENCE: EventName = EventName::named("zkfc/should-fence");
 pub(super) const FENCED: EventName = EventName::named("zkfc/fenced");
 pub(super) const FENCE_FAILED: EventName = EventName::named("zkfc/fence-failed");
 pub(super) const PROMOTED: EventName = EventName::named("zkfc/promoted");

@@ -13,7 +13,6 @@ use crate::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NO_DATANODE, NOT_REPLICATED_YET,
 };
 use crate::api::data_transfer::{Allocated, Nodes};
-use crate::api::lease_calls::LeaseCall;
 use crate::namenode::client_calls::{CallResult, exception, path};
 use crate::protocol::namenode::blocks::datanodes::DatanodeId;
 use crate::protocol::namenode::blocks::stored::BlockId;
@@ -59,14 +58,6 @@ impl Blocks {
         log: &mut dyn FnMut(Change),
         ctx: &Ctx<'_>,
     ) -> CallResult {
-        if let Some(call) = LeaseCall::of(&request) {
-            let (result, changes) = self.lease_call(call, holder, tree, ctx.now().monotonic)?;
-            for change in changes {
-                tree.apply(change);
-                log(change);
-            }
-            return Ok(ClientResponse::Done(result));
-        }
         let check_lease = |file| self.check_lease(&path(file), holder, tree);
         let done = match request {
             ClientRequest::AddBlock { path: file, previous, copies: replication, excluded } => {

@@ -9,11 +9,11 @@ use hadr_core::rpc::hadoop_ipc::RemoteException;
 use super::Blocks;
 use crate::api::client_namenode::FilePath;
 use crate::api::data_transfer::Allocated;
-use crate::api::lease_calls::LeaseCall;
+use crate::api::encoding::{LeaseCall, REOPENED_CONTENT};
 use crate::namenode::client_calls::{exception, path};
 use crate::protocol::namenode::leases::Holder;
 use crate::protocol::namenode::namespace::{
-    Change, Inode, InodeId, Kind, Name, Namespace, REOPENED_CONTENT, Refusal,
+    Change, Inode, InodeId, Kind, Name, Namespace, Refusal,
 };
 
 /// `HdfsConstants.LEASE_SOFTLIMIT_PERIOD`: after this, another writer may take over a file.
@@ -28,9 +28,10 @@ pub(super) struct RecoveryAttempt {
 
 impl Blocks {
     /// Returns the call's result and the changes to apply and log.
-    pub(super) fn lease_call(
+    pub(in crate::namenode) fn lease_call(
         &mut self,
-        (call, file): (LeaseCall, FilePath),
+        call: LeaseCall,
+        file: FilePath,
         holder: Holder,
         tree: &Namespace,
         now: Monotonic,

@@ -27,12 +27,13 @@ pub(in super::super) use self::options::BlocksOptions;
 pub use self::options::BlocksSetup;
 use super::shared_journal::SharedJournal;
 use super::{NameNode, tags, tracepoints};
+use crate::api::encoding::REOPENED_CONTENT;
 use crate::protocol::namenode::blocks::datanodes::{DatanodeId, Datanodes};
 use crate::protocol::namenode::blocks::manager::{BlockManager, Unregistered};
 use crate::protocol::namenode::blocks::placement::Place;
 use crate::protocol::namenode::blocks::stored::BlockId;
 use crate::protocol::namenode::leases::Leases;
-use crate::protocol::namenode::namespace::{Change, REOPENED_CONTENT};
+use crate::protocol::namenode::namespace::Change;
 use crate::protocol::namenode::retry_cache::CallKey;
 use crate::protocol::namenode::transition::{HaState, StepOutcome};
 

@@ -7,8 +7,9 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::mutation;
 
-use super::namespace::{Change, InodeId, Name, REOPENED_CONTENT};
+use super::namespace::{Change, InodeId, Name};
 use super::retry_cache::CallKey;
+use crate::api::encoding::REOPENED_CONTENT;
 
 /// A client (`clientName`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -8,6 +8,7 @@ use super::edit::Mixer;
 use super::file_blocks::Allocated;
 use super::shared_map::SharedMap;
 use super::snapshots::Snapshots;
+use crate::api::encoding::{REOPENED_CONTENT, STREAMED_CONTENT, TRUNCATED_CONTENT};
 
 /// `INodeId`: sequential and never reused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,12 +16,6 @@ pub struct InodeId(pub u64);
 
 /// `INodeId.ROOT_INODE_ID`.
 pub const ROOT: InodeId = InodeId(16_385);
-/// Content hash of a file closed by lease recovery, which does not hold what the writer intended.
-pub(super) const TRUNCATED_CONTENT: u64 = u64::MAX;
-/// Content hash of a streamed file, whose records only the DataNodes know.
-pub(crate) const STREAMED_CONTENT: u64 = u64::MAX - 1;
-/// Marks a [`Change::Add`] that reopens a streamed file (`OP_APPEND`).
-pub(crate) const REOPENED_CONTENT: u64 = u64::MAX - 2;
 
 /// One component of a path, hashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,10 +7,9 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::mutation;
 
-use super::namespace::{
-    Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, TRUNCATED_CONTENT, find,
-};
+use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, find};
 use super::shared_map::SharedMap;
+use crate::api::encoding::TRUNCATED_CONTENT;
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
 

@@ -6,9 +6,8 @@
 use hadr_core::mutation;
 
 use super::namespace::{Change, Inode, Name, Namespace, ROOT, Refusal};
+use crate::api::encoding::TRASH_BIT;
 
-/// The top bit of a name marks a trash directory.
-const TRASH: u64 = 1 << 63;
 /// The low bits hold the original directory. The bits above hold the checkpoint time in seconds
 /// (upstream: `yyMMddHHmmss`), or zero for `Current`.
 const DIRECTORY_BITS: u32 = 32;
@@ -17,15 +16,15 @@ const DUPLICATE_SHIFT: u32 = 48;
 
 /// `/user/USER/.Trash/CHECKPOINT/DIRECTORY`.
 const fn trashed(directory: Name, checkpoint: u64) -> Name {
-    Name(TRASH | checkpoint << DIRECTORY_BITS | directory.0 & ((1 << DIRECTORY_BITS) - 1))
+    Name(TRASH_BIT | checkpoint << DIRECTORY_BITS | directory.0 & ((1 << DIRECTORY_BITS) - 1))
 }
 
 pub const fn is_trash(directory: Name) -> bool {
-    directory.0 & TRASH != 0
+    directory.0 & TRASH_BIT != 0
 }
 
 const fn checkpoint_of(trash: Name) -> u64 {
-    (trash.0 & !TRASH) >> DIRECTORY_BITS
+    (trash.0 & !TRASH_BIT) >> DIRECTORY_BITS
 }
 
 impl Namespace {
@@ -60,7 +59,7 @@ impl Namespace {
     }
 
     fn trash(&self) -> impl Iterator<Item = (Name, Inode)> {
-        let all = self.children.range_from((ROOT, Name(TRASH)));
+        let all = self.children.range_from((ROOT, Name(TRASH_BIT)));
         all.take_while(|(key, _)| key.0 == ROOT).map(|(key, inode)| (key.1, *inode))
     }
 
