@@ -7,4 +7,6 @@ pub mod keys;
 mod server;
 pub mod store;
 pub mod system;
+#[cfg(test)]
+mod tests;
 pub mod workload;

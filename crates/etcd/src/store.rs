@@ -4,6 +4,7 @@
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::{Conn, Ctx};
+use hadr_core::mutation;
 
 use crate::api::{Caller, Error, Key, KeyRange, KeyValue, Response, Service, Txn};
 
@@ -51,10 +52,12 @@ impl Store {
     /// Returns a transaction's response and the changes to [`Store::apply`].
     pub fn evaluate(&self, txn: &Txn) -> (Response, Vec<KeyValue>) {
         let revision_of = |key| self.get(key).map_or(0, |item| item.mod_revision);
-        if txn.compare.iter().any(|(key, revision)| revision_of(*key) != *revision) {
+        let has_conflict = txn.compare.iter().any(|(key, revision)| revision_of(*key) != *revision);
+        if mutation!("etcd/ignore-comparisons", has_conflict, false) {
             let current = txn.compare.iter().filter_map(|(key, _)| self.get(*key));
             return (Response::Conflict(current.cloned().collect()), Vec::new());
         }
+
         let mod_revision = self.revision + u64::from(!txn.writes.is_empty());
         let changes =
             txn.writes.iter().cloned().map(|(key, value)| KeyValue { key, mod_revision, value });

@@ -159,6 +159,7 @@ impl Member {
         for output in std::mem::take(&mut self.node.outputs) {
             let is_from_leader =
                 matches!(output, Output::Send(_, Message::Append(_) | Message::Heartbeat { .. }));
+            // A vote or acknowledgement promises that its state survives a restart.
             let waits = matches!(output, Output::Send(..) | Output::Log(_)) && !is_from_leader;
             match self.syncing.as_mut().filter(|_| waits) {
                 Some(waiting) => waiting.push(output),

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
+use hadr_core::mutation;
 use hadr_raft::ticked::{Message, Node};
 use hadr_raft::{Content, Entry, Server};
 
@@ -90,11 +91,18 @@ impl Requests {
         {
             node.step(Server(ctx.me().0), Message::Propose(proposal));
         }
-        if self.batch.as_ref().and_then(|batch| batch.index).is_some_and(|it| it <= self.applied) {
+
+        // ReadIndex: a member, even one that leads, may be behind a write that another has
+        // acknowledged. It first applies an index that a majority has confirmed as current.
+        let index = self.batch.as_ref().and_then(|batch| batch.index);
+        if mutation!("etcd/no-read-index", index.is_some_and(|it| it <= self.applied), true) {
             self.finish_reads(Ok(()), ctx);
         }
+
+        // A read cannot join a batch in progress, whose index may predate it.
         if self.batch.is_none() && !self.next_reads.is_empty() {
-            let ((id, timeout), reads) = (self.begin(ctx), std::mem::take(&mut self.next_reads));
+            let (id, timeout) = self.begin(ctx);
+            let reads = std::mem::take(&mut self.next_reads);
             self.batch = Some(ReadBatch { id, reads, index: None, timeout, retry: Timer::NONE });
             self.request_read_index(node, ctx);
         }
@@ -142,6 +150,7 @@ impl Requests {
         self.applied = entry.id.index;
         let Content::Write(Proposal { origin, id, txn }) = &entry.content else { return };
         self.bootstrapped.insert(*origin);
+        // Comparisons are evaluated in log order, so all members reach the same result.
         let response = txn.as_ref().map(|txn| {
             let (response, changes) = self.store.evaluate(txn);
             self.store.apply::<Etcd>(changes, ctx);
