@@ -19,5 +19,7 @@ mod network;
 mod protocol;
 pub mod system;
 mod tags;
+#[cfg(test)]
+mod tests;
 mod wire;
 mod zk;

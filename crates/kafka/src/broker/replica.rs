@@ -7,6 +7,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Tag, Timer};
 use hadr_core::history::{HistoryEvent, OpId, Position, Role, Term};
 use hadr_core::model::Operations;
+use hadr_core::mutation;
 
 use super::storage::StoredLog;
 use crate::client_keys::Acks;
@@ -68,6 +69,7 @@ impl Replica {
         ctx: &mut Ctx<'_>,
     ) {
         self.live = live;
+        // States come from metadata and from `AlterPartition` responses, in either order.
         if self.state.partition_epoch < state.partition_epoch {
             let old = std::mem::replace(&mut self.state, state);
             self.is_fenced = false;
@@ -136,8 +138,9 @@ impl Replica {
         }
     }
 
+    /// Below `min.insync.replicas`, a committed record would have too few copies.
     fn has_min_isr(&self) -> bool {
-        self.cluster.min_isr <= self.state.isr.count()
+        mutation!("kafka/ignore-min-isr", self.cluster.min_isr <= self.state.isr.count(), true)
     }
 
     pub(super) fn advance_high_watermark(&mut self, ctx: &Ctx<'_>) {
@@ -159,9 +162,11 @@ impl Replica {
         if produce.acks == Acks::All && !self.has_min_isr() {
             return Err(Error::NotEnoughReplicas);
         }
+
         if let Some(end) = self.offsets.get(&id).filter(|_| produce.is_idempotent) {
             return Ok(*end);
         }
+
         let entry = Entry { epoch: self.state.leader_epoch, value: id };
         self.stored.append(&[entry], self.cluster.flush_interval, ctx);
         if self.offsets.insert(id, self.stored.log.end_offset()).is_some() {
@@ -179,12 +184,19 @@ impl Replica {
         acks: Acks,
         ctx: &mut Ctx<'_>,
     ) -> Option<Result<(), Error>> {
+        // A follower's high watermark can pass `end` after the record has been truncated.
         if self.leadership.is_none() {
             return Some(Err(Error::NotLeader));
         }
-        let (resource, position) = (self.cluster.logs[self.partition], Position(end as u64));
+
+        let resource = self.cluster.logs[self.partition];
+        let position = Position(end as u64);
         let term = Term(self.state.leader_epoch.into());
-        if acks == Acks::All && end <= self.stored.high_watermark {
+        // Every replica that can be elected cleanly has the records below the high watermark.
+        let is_committed =
+            mutation!("kafka/ack-before-replication", end <= self.stored.high_watermark, true);
+
+        if acks == Acks::All && is_committed {
             let content = Operations::content_of(OpId(id));
             ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
         } else if acks != Acks::All && end <= self.stored.appended() {
@@ -203,10 +215,16 @@ impl Replica {
 
     /// Checks a fetch, and returns the point at which the follower's log diverges.
     fn validate(&self, asked: FetchPartition) -> Result<Option<EpochEnd>, Error> {
-        if self.leadership.is_none() || asked.leader_epoch != self.state.leader_epoch {
+        // With different epochs, one side has missed an election. The follower must not truncate to
+        // a deposed leader's log (FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH).
+        let is_same_epoch = asked.leader_epoch == self.state.leader_epoch;
+        if self.leadership.is_none() || !mutation!("kafka/ignore-leader-epoch", is_same_epoch, true)
+        {
             return Err(Error::NotLeader);
         }
-        let (log, offset) = (&self.stored.log, asked.offset);
+
+        let log = &self.stored.log;
+        let offset = asked.offset;
         Ok(match asked.last_epoch {
             Some(epoch) => log.diverging(EpochEnd { epoch, offset }),
             None => (log.end_offset() < offset).then(|| log.end()),
@@ -286,16 +304,23 @@ impl Replica {
     }
 
     pub(super) fn on_fetched(&mut self, fetched: FetchedPartition, ctx: &mut Ctx<'_>) {
-        let (FetchedPartition { asked, result, previous }, stored) = (fetched, &mut self.stored);
+        let FetchedPartition { asked, result, previous } = fetched;
+        let stored = &mut self.stored;
+
+        // The response is from an earlier leader, or was compared with a log that has changed.
         if (asked.leader_epoch, asked.offset) != (self.state.leader_epoch, stored.log.end_offset())
         {
             return;
         }
+
         let Ok(fetched) = result else {
             let tag = Tag::with(tags::FETCH_BACKOFF, self.partition as u64);
             self.fetch_backoff = Some(ctx.arm(self.cluster.fetch_backoff, tag));
             return;
         };
+
+        // Only the leader can say what to truncate. The follower's own high watermark lags by one
+        // fetch, so records above it may be committed (KIP-101).
         self.compares_epochs = self.cluster.rules.truncation == Truncation::CommonEpoch;
         match fetched {
             Fetched::Diverging(end) if self.compares_epochs => {

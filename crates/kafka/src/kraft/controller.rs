@@ -9,6 +9,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Term};
+use hadr_core::mutation;
 
 use super::voter::Voter;
 use crate::cluster::Cluster;
@@ -174,6 +175,7 @@ impl ActiveController {
             ControllerRequest::Register { incarnation } => {
                 self.register(broker, incarnation, voter, ctx)
             }
+            // A request of an earlier incarnation must not fence or unfence the current one.
             ControllerRequest::Heartbeat { broker_epoch, .. }
             | ControllerRequest::ControlledShutdown { broker_epoch }
                 if registered != Some(broker_epoch) =>
@@ -182,6 +184,8 @@ impl ActiveController {
             }
             ControllerRequest::Heartbeat { broker_epoch, metadata_offset } => {
                 self.arm(Tag::with(tags::SESSION, broker.0.into()), ctx);
+                // A broker may lead again only once it has replayed its own registration, and so
+                // knows of every leader change before it.
                 if broker_epoch < metadata_offset && !self.stopping.contains(&broker_epoch) {
                     self.set_fenced(broker, false, voter, ctx);
                 }
@@ -232,6 +236,7 @@ impl ActiveController {
             Some(known) if known.incarnation == incarnation => {
                 Response::Registered { broker_epoch: known.epoch }
             }
+            // The restarted broker may have lost records, so it must first leave the ISRs.
             Some(known) if !known.is_fenced => Response::Failed(Error::DuplicateRegistration),
             Some(_) | None => {
                 let epoch = self.end_offset as u64;
@@ -257,8 +262,11 @@ impl ActiveController {
                 content: ContentHash(self.epoch.into()),
             });
         }
+
+        // The next controller may lack a record that is not committed.
+        let limit = mutation!("kafka/kraft-respond-before-commit", high_watermark, usize::MAX);
         while let Some((_, caller, response)) =
-            self.deferred.pop_front_if(|(offset, ..)| *offset <= high_watermark)
+            self.deferred.pop_front_if(|(offset, ..)| *offset <= limit)
         {
             net.respond(caller, response, ctx);
         }

@@ -4,6 +4,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Monotonic, SimDuration, Tag, Timer};
 
+use super::decisions;
 use crate::keys::ms;
 use crate::network::Caller;
 use crate::protocol::log::Entry;
@@ -49,11 +50,7 @@ impl Leader {
 
     /// The offset that a majority has reached, once that includes a record of this epoch.
     pub(super) fn committed(&self, own_end: usize) -> Option<usize> {
-        let ends = || self.ends.values().copied().chain([own_end]);
-        let has_majority = |offset: &usize| {
-            self.ends.len().div_ceil(2) < ends().filter(|end| offset <= end).count()
-        };
-        ends().filter(has_majority).max().filter(|offset| self.epoch_start < *offset)
+        decisions::committed(|| self.ends.values().copied().chain([own_end]), self.epoch_start)
     }
 
     /// The other voters, most up to date first.

@@ -1,6 +1,7 @@
 //! The KRaft controller process: a voter, which is the active controller while it leads.
 
 mod controller;
+mod decisions;
 mod leader;
 pub(crate) mod lifecycle;
 mod observer;

@@ -41,8 +41,10 @@ impl Storage {
         match ctx.records(QUORUM_STATE).and_then(|file| file.last()).copied() {
             Some(election) => self.election = election,
             None if ctx.starts() == 1 => self.save(self.election, ctx),
+            // A voter that has lost its files could vote twice, or for a log that lacks records.
             None => return ctx.exit("the metadata log directory is not formatted"),
         }
+
         self.log.entries = ctx.records(METADATA_LOG).cloned().unwrap_or_default();
         self.truncate(self.log.end_offset(), ctx);
     }

@@ -9,8 +9,10 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
+use hadr_core::mutation;
 
 use super::RETRY_BACKOFF;
+use super::decisions::{self, LogChange, Tally};
 use super::leader::Leader;
 use super::storage::{ElectionState, Storage};
 use crate::action_checks::QuorumContact;
@@ -78,6 +80,8 @@ impl Voter {
 
     pub(super) fn start(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
         let state = match self.storage.election.leader {
+            // A restarted leader may have lost unsynced records. If it continued its epoch, one
+            // epoch and offset could identify two different records.
             Some(leader) if leader == ctx.me() => State::Resigned { successors: Vec::new() },
             Some(_) => State::Follower,
             None => State::Unattached,
@@ -124,9 +128,11 @@ impl Voter {
         net: &mut Network,
         ctx: &mut Ctx<'_>,
     ) {
+        // `poll` sends nothing until this is synced, so a restart cannot undo a vote.
         if election != self.storage.election {
             self.storage.save(election, ctx);
         }
+
         let old = std::mem::replace(&mut self.state, state);
         self.unacknowledged.clone_from(&self.peers);
         match (&self.state, &old) {
@@ -142,6 +148,7 @@ impl Voter {
                 self.arm(timeout, tags::QUORUM_ELECTION, ctx);
             }
         }
+
         if let State::Leader(leader) = old {
             for timer in leader.held.iter().filter_map(|fetch| fetch.timer).chain(leader.linger) {
                 ctx.cancel(timer);
@@ -160,9 +167,9 @@ impl Voter {
         ctx: &mut Ctx<'_>,
     ) {
         let leader = leader.filter(|leader| *leader != ctx.me());
-        if (self.epoch(), self.storage.election.leader.is_some()) < (epoch, leader.is_some()) {
+        if let Some(election) = decisions::observe(self.storage.election, epoch, leader) {
             let state = if leader.is_some() { State::Follower } else { State::Unattached };
-            self.enter(state, ElectionState { epoch, voted: None, leader }, net, ctx);
+            self.enter(state, election, net, ctx);
         }
     }
 
@@ -220,23 +227,28 @@ impl Voter {
     ) {
         let State::Candidate { votes, .. } = &mut self.state else { return };
         votes.insert(voter, is_granted);
-        let (voters, granted) =
-            (self.peers.len() + 1, votes.values().filter(|vote| **vote).count());
-        if voters / 2 < granted {
-            let leader = Leader {
-                epoch_start: self.storage.log.end_offset(),
-                ends: self.peers.iter().map(|peer| (*peer, 0)).collect(),
-                quorum_seen_at: ctx.now().monotonic,
-                batch: vec![Entry { epoch: self.epoch(), value: MetadataRecord::NoOp }],
-                ..Leader::default()
-            };
-            let election = ElectionState { leader: Some(ctx.me()), ..self.storage.election };
-            self.enter(State::Leader(leader), election, net, ctx);
-            events::record(events::CONTROLLER_ELECTED, &[self.epoch().into()], ctx);
-            ctx.tracepoint(events::ELECTION_WON.tracepoint());
-        } else if granted + voters - votes.len() <= voters / 2 {
-            self.back_off(net, ctx);
+
+        match decisions::tally(votes, self.peers.len() + 1) {
+            Tally::Won => self.become_leader(net, ctx),
+            Tally::Lost => self.back_off(net, ctx),
+            Tally::Undecided => {}
         }
+    }
+
+    fn become_leader(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        let leader = Leader {
+            epoch_start: self.storage.log.end_offset(),
+            ends: self.peers.iter().map(|peer| (*peer, 0)).collect(),
+            quorum_seen_at: ctx.now().monotonic,
+            // Earlier records commit only together with one of this epoch.
+            batch: vec![Entry { epoch: self.epoch(), value: MetadataRecord::NoOp }],
+            ..Leader::default()
+        };
+        let election = ElectionState { leader: Some(ctx.me()), ..self.storage.election };
+        self.enter(State::Leader(leader), election, net, ctx);
+
+        events::record(events::CONTROLLER_ELECTED, &[self.epoch().into()], ctx);
+        ctx.tracepoint(events::ELECTION_WON.tracepoint());
     }
 
     /// Returns the result, unless the request is held.
@@ -252,22 +264,21 @@ impl Voter {
         if self.peers.contains(&from) {
             self.contact.on_message(from, ctx.now().monotonic);
         }
-        if epoch < self.epoch() {
+
+        // The epoch in the response makes a deposed leader step down (Raft §5.1).
+        if mutation!("kafka/kraft-accept-old-epoch", epoch < self.epoch(), false) {
             return Some(QuorumResult::Rejected);
         }
+
         match request {
             QuorumRequest::Vote(end) => {
                 self.observe(epoch, None, net, ctx);
-                let ElectionState { voted, leader, .. } = self.storage.election;
-                let is_granted = leader.is_none()
-                    && voted.map_or(self.storage.log.end() <= end, |voted| voted == from);
-                if is_granted && voted.is_none() {
-                    self.enter(
-                        State::Unattached,
-                        ElectionState { epoch, voted: Some(from), leader },
-                        net,
-                        ctx,
-                    );
+                let election = self.storage.election;
+                let is_granted =
+                    decisions::grants_vote(election, self.storage.log.end(), from, end);
+                if is_granted && election.voted.is_none() {
+                    let election = ElectionState { voted: Some(from), ..election };
+                    self.enter(State::Unattached, election, net, ctx);
                 }
                 return Some(QuorumResult::Vote { is_granted });
             }
@@ -297,12 +308,16 @@ impl Voter {
     ) -> Option<QuorumResult> {
         let State::Leader(leader) = &mut self.state else { return Some(QuorumResult::Rejected) };
         let now = ctx.now().monotonic;
+
         // A majority's fetches can span two check periods, and its votes a whole election.
         let limit = self.fetch_timeout.times(3) + self.election_timeout.times(2) + self.backoff_max;
         ctx.check(self.contact.may_lead(self.peers.len() + 1, limit, now));
+
+        // The offset of a log that differs must not count towards a majority.
         if let Some(diverging) = self.storage.log.diverging(end) {
             return Some(QuorumResult::Fetched(Fetched::Diverging(diverging)));
         }
+
         leader.on_voter_fetch(caller.process, end.offset, now);
         leader.hold(caller, end.offset, ctx);
         None
@@ -315,25 +330,23 @@ impl Voter {
         net: &mut Network,
         ctx: &mut Ctx<'_>,
     ) {
+        // A vote counts only in its own epoch, and a deposed leader must not change the log.
         if response.epoch < self.epoch() {
             return net.back_off(link, RETRY_BACKOFF, ctx);
         }
+
         self.contact.on_message(link.peer, ctx.now().monotonic);
         self.observe(response.epoch, response.leader, net, ctx);
+
         match response.result {
             QuorumResult::Rejected => net.back_off(link, RETRY_BACKOFF, ctx),
             QuorumResult::Acknowledged => self.unacknowledged.retain(|peer| *peer != link.peer),
             QuorumResult::Vote { is_granted } => self.on_vote(link.peer, is_granted, net, ctx),
             QuorumResult::Fetched(fetched) => {
-                let log = &self.storage.log;
-                match fetched {
-                    Fetched::Diverging(end) => {
-                        self.storage.truncate(log.truncation_offset(end), ctx)
-                    }
-                    Fetched::Records { offset, entries, .. } if offset == log.end_offset() => {
-                        self.storage.append(entries, ctx)
-                    }
-                    Fetched::Records { .. } => {}
+                match decisions::log_change(&self.storage.log, fetched) {
+                    Some(LogChange::Truncate(offset)) => self.storage.truncate(offset, ctx),
+                    Some(LogChange::Append(entries)) => self.storage.append(entries, ctx),
+                    None => {}
                 }
                 self.arm(self.fetch_timeout, tags::QUORUM_FETCH, ctx);
             }
@@ -373,14 +386,19 @@ impl Voter {
 
     fn poll_leader(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
         let State::Leader(leader) = &mut self.state else { return };
+
+        // No majority may be left to tell this leader of a later epoch. Brokers that still reach
+        // it would keep fetching stale metadata (check-quorum, KAFKA-15489).
         let silence = ctx.now().monotonic.since(leader.quorum_seen_at);
         if self.checks_quorum && self.fetch_timeout.scaled(3, 2) <= silence {
             ctx.log_error("no fetch request from a majority of the voters");
             let state = State::Resigned { successors: leader.successors() };
             return self.enter(state, self.storage.election, net, ctx);
         }
+
         let end = self.storage.log.end_offset();
         self.high_watermark = self.high_watermark.max(leader.committed(end).unwrap_or(0));
+
         for fetch in leader.held.extract_if(.., |fetch| fetch.offset < end || fetch.timer.is_none())
         {
             ctx.cancel(fetch.timer.unwrap_or(Timer::NONE));

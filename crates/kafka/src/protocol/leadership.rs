@@ -1,6 +1,7 @@
 //! A partition leader's view of its followers: `Partition.scala` and `Replica.scala`.
 
 use hadr_core::engine::{Monotonic, SimDuration};
+use hadr_core::mutation;
 
 use super::partition::ReplicaSet;
 
@@ -64,9 +65,11 @@ impl Leadership {
         }
     }
 
-    /// A new leader's high watermark may be stale, so the follower must also reach this epoch.
+    /// A new leader's high watermark may be stale, so the follower must also reach this epoch, or
+    /// it could lead without committed records (`Partition.isFollowerInSync`).
     pub(crate) fn maybe_expand(&mut self, slot: u8, offset: usize, high_watermark: usize) {
-        if !self.isr.has(slot) && high_watermark.max(self.epoch_start) <= offset {
+        let epoch_start = mutation!("kafka/expand-isr-before-epoch-start", self.epoch_start, 0);
+        if !self.isr.has(slot) && high_watermark.max(epoch_start) <= offset {
             self.proposed.get_or_insert(self.isr.union(ReplicaSet::of([slot])));
         }
     }
@@ -88,6 +91,7 @@ impl Leadership {
     /// The offset that every possible successor has reached. A proposed member counts already, as
     /// does a live follower that is about to be proposed.
     pub(crate) fn replicated(&self, leader_end: usize, live: ReplicaSet, now: Monotonic) -> usize {
+        // The controller may elect from either ISR until its response arrives.
         let maximal = self.isr.union(self.proposed.unwrap_or_default());
         let awaited = self.followers.iter().filter(|follower| {
             maximal.has(follower.slot)

@@ -62,6 +62,7 @@ impl<T: Clone> EpochLog<T> {
 
     /// On the follower: the offset to truncate to. The next fetch may find an earlier divergence.
     pub(crate) fn truncation_offset(&self, diverging: EpochEnd) -> usize {
+        // The leader's offset is not enough: this log may leave that epoch earlier (KIP-279).
         let common = diverging.offset.min(self.end_of(diverging.epoch).offset);
         common.min(self.end_offset().saturating_sub(1))
     }

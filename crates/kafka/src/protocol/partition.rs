@@ -78,9 +78,12 @@ impl PartitionState {
         if self.leader.is_some_and(|leader| live.has(leader)) {
             return None;
         }
+
+        // Only an in-sync replica is known to have every committed record.
         if let Some(leader) = isr.slots().next() {
             return self.changed(Some(leader), isr);
         }
+
         let leader = live.slots().next().filter(|_| election == Election::Unclean)?;
         self.changed(Some(leader), ReplicaSet::of([leader]))
     }
@@ -100,8 +103,11 @@ impl PartitionState {
         proposed: PartitionState,
         live: ReplicaSet,
     ) -> Option<PartitionState> {
+        // Otherwise a deposed leader could shrink the ISR to itself and acknowledge writes alone.
         let is_current = PartitionState { isr: self.isr, ..proposed } == self;
+        // A replica that went offline after its last fetch may return without its records.
         let is_eligible = proposed.isr.intersection(live) == proposed.isr;
+
         self.changed(self.leader, proposed.isr).filter(|_| is_current && is_eligible)
     }
 }

@@ -69,6 +69,42 @@ fn high_watermark_waits_until_the_shrink_is_committed() {
 }
 
 #[test]
+fn high_watermark_waits_for_a_proposed_member() {
+    let now = Monotonic::default();
+    let mut leader = Leadership::new(ReplicaSet(0b110), ReplicaSet(0b011), s(30), now);
+    leader.on_fetch(1, 9, 9, now);
+    leader.on_fetch(2, 4, 9, now);
+    assert_eq!(leader.replicated(9, ALL, now), 9);
+
+    leader.maybe_expand(2, 4, 4);
+    assert_eq!(leader.replicated(9, ALL, now), 4);
+}
+
+#[test]
+fn follower_without_the_previous_leaders_records_stays_out_of_the_isr() {
+    // The previous leader committed 9 records, but this one had only heard of 4.
+    let now = Monotonic::default();
+    let mut leader = Leadership::new(ReplicaSet(0b110), ReplicaSet(0b011), s(30), now);
+    leader.epoch_start = 9;
+
+    leader.maybe_expand(2, 8, 4);
+    assert_eq!(leader.proposed, None);
+
+    leader.maybe_expand(2, 9, 4);
+    assert_eq!(leader.proposed, Some(ALL));
+}
+
+#[test]
+fn deposed_leader_cannot_shrink_the_isr() {
+    let before = PartitionState::created(ALL);
+    let alone = PartitionState { isr: ReplicaSet(0b001), ..before };
+    assert!(before.alter(alone, ALL).is_some());
+
+    let after = before.elect(Election::Clean, ReplicaSet(0b110)).unwrap();
+    assert_eq!(after.alter(alone, ALL), None);
+}
+
+#[test]
 fn replicas_span_uneven_racks() {
     let racks = [vec![0, 1, 2, 3], vec![10], vec![20, 21]];
     let racks = racks.map(|rack| Vec::from_iter(rack.into_iter().map(ProcessId)));

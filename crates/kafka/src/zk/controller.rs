@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Term};
+use hadr_core::mutation;
 use hadr_zookeeper::api::{ZkAnswer, ZkRequest};
 
 use super::channels::BrokerChannels;
@@ -161,6 +162,7 @@ impl Controller {
     /// Wraps writes in a multi that fails once another controller has been elected.
     fn fenced(&self, writes: impl IntoIterator<Item = ZkRequest>) -> ZkRequest {
         let version = self.cluster.rules.fences_controller.then_some(self.epoch);
+        let version = mutation!("kafka/no-controller-fencing", version, None);
         let check = ZkRequest::Check { path: self.chroot.path(znodes::CONTROLLER_EPOCH), version };
         ZkRequest::Multi([check].into_iter().chain(writes).collect())
     }

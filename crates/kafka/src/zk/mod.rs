@@ -5,6 +5,8 @@
 mod channels;
 mod controller;
 mod session;
+#[cfg(test)]
+mod tests;
 mod znodes;
 
 use std::sync::Arc;
@@ -14,6 +16,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 use hadr_core::history::{HistoryEvent, Position, Role, Term};
 use hadr_core::model::{Placed, Population};
+use hadr_core::mutation;
 use hadr_zookeeper::api::{CLIENT_PORT, ZkAnswer, ZkRequest, ZnodeMode};
 use hadr_zookeeper::client_lib::{ZkEvent, ZkOptions};
 use session::{Reply, Session};
@@ -117,12 +120,17 @@ impl ZkMember {
         request: &LeaderAndIsr,
         ctx: &Ctx<'_>,
     ) -> Result<(), Error> {
-        if request.controller_epoch < self.known_epoch {
+        // ZooKeeper fences a deposed controller's writes, but not the requests that it has queued.
+        let is_deposed = request.controller_epoch < self.known_epoch;
+        if mutation!("kafka/ignore-controller-epoch", is_deposed, false) {
             return Err(Error::StaleControllerEpoch);
         }
+
+        // These states were decided before the controller knew that this broker had failed.
         if request.brokers.get(&ctx.me()).map(|broker| broker.epoch) < self.broker_epoch {
             return Err(Error::StaleBrokerEpoch);
         }
+
         (self.known_controller, self.known_epoch) = (Some(from), request.controller_epoch);
         Ok(())
     }
@@ -253,6 +261,7 @@ impl ZkMember {
             let [lock, epoch] =
                 [znodes::CONTROLLER, znodes::CONTROLLER_EPOCH].map(|path| self.chroot.path(path));
             let lock = ZkRequest::Create { path: lock, data, mode: ZnodeMode::EPHEMERAL };
+            // In one multi with the lock, so that winning also fences the previous controller.
             let increment = ZkRequest::SetData { path: epoch, data, version };
             self.session.submit([ZkRequest::Multi([lock, increment].into())]);
             self.step = Some(Step::Elect);
