@@ -20,4 +20,6 @@ mod server;
 mod setup;
 mod store;
 pub mod system;
+#[cfg(test)]
+mod tests;
 mod values;

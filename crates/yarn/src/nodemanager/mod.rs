@@ -13,6 +13,7 @@ use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Tag};
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{LocalFailure, RemoteException, listen_backlog};
 use hadr_core::rpc::retry::Failure;
 use hadr_hdfs::streams::{DfsClient, Ended, Found};
@@ -158,19 +159,26 @@ impl NodeManager {
 
     fn start_container(
         &mut self,
-        StartContainer { container, job_of }: StartContainer,
+        request: StartContainer,
         ctx: &mut Ctx<'_>,
     ) -> Result<(), RemoteException> {
-        if self.rm_identifier != Some(container.rm_identifier) {
+        let StartContainer { container, job_of } = request;
+
+        // The new ResourceManager learnt this node's containers when it registered. It does not
+        // know of this one, and may have given its resources to another.
+        let is_current = self.rm_identifier == Some(container.rm_identifier);
+        if !mutation!("yarn/accept-old-container-token", is_current, true) {
             return Err(RemoteException::Other(
                 "InvalidContainerException: from a previous ResourceManager",
             ));
         }
+
         if self.running.contains_key(&container.id)
             || self.completed.iter().any(|(id, _)| *id == container.id)
         {
             return Err(RemoteException::Other("YarnException: the container was already started"));
         }
+
         self.last_pid += 1;
         let pid = self.last_pid;
         self.running.insert(container.id, pid);

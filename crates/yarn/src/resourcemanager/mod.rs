@@ -13,6 +13,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::metrics::{LabelValue, Metric, Scrape};
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Tag, Timer, Wall};
 use hadr_core::history::{HistoryEvent, Position, ResourceName, Term};
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::ReplyTo;
 use transitions::{Requester, State};
 
@@ -214,9 +215,10 @@ impl ResourceManager {
                 result => self.clients.reply_gated(call.reply_to, result, SERVING, ctx),
             }
         } else if let Some(call) = master {
+            let (attempt, request) = call.request;
             self.masters.reply_gated(
                 call.reply_to,
-                active.on_master(call.request, ctx),
+                active.on_master(attempt, request, ctx),
                 SERVING,
                 ctx,
             );
@@ -266,11 +268,8 @@ impl ResourceManager {
         true
     }
 
-    fn on_store_completed(
-        &mut self,
-        Completed { op, started, outcome }: Completed,
-        ctx: &mut Ctx<'_>,
-    ) {
+    fn on_store_completed(&mut self, completed: Completed, ctx: &mut Ctx<'_>) {
+        let Completed { op, started, outcome } = completed;
         match (op, outcome, &mut self.state) {
             (StoreOp::Load { .. }, outcome, _) => self.on_loaded(outcome.ok(), ctx),
             (StoreOp::Put { entry, .. }, Ok(_), State::Active(active)) => {
@@ -296,7 +295,10 @@ impl ResourceManager {
             (_, Ok(_) | Err(StoreError::TooLarge), _) => {}
             (_, Err(error), _) => {
                 ctx.record(event(events::STORE_FAILED, &[(error == StoreError::Fenced).into()]));
-                if self.options.failover != Failover::None {
+                // With HA, another ResourceManager may own the store. `RMStateStore` becomes FENCED
+                // and drops its queue, because this one's state is no longer the stored one.
+                let has_ha = self.options.failover != Failover::None;
+                if mutation!("yarn/stay-active-when-fenced", has_ha, false) {
                     self.store.queue.clear();
                     self.on_fatal_event();
                 } else if self.options.fails_fast {

@@ -2,6 +2,7 @@
 
 use hadr_core::engine::{Ctx, Tag, Timer};
 use hadr_core::history::{HistoryEvent, Role, Term};
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{RemoteException, ReplyTo};
 use hadr_elector::Input;
 
@@ -105,7 +106,10 @@ impl ResourceManager {
             ctx.record(event(events::NEUTRAL, &[]));
             self.checks.on_neutral(timeout, ctx);
         }
-        if self.options.rules.limits_neutral_mode {
+
+        // A disconnected client is not told that its session has expired, and by then another
+        // ResourceManager can have the lock (YARN-5677).
+        if mutation!("yarn/unlimited-neutral-mode", self.options.rules.limits_neutral_mode, false) {
             self.neutral_timer.get_or_insert_with(|| ctx.arm(timeout, Tag::new(NEUTRAL_TIMEOUT)));
         }
     }
@@ -204,6 +208,9 @@ impl ResourceManager {
         self.nodes.open(self.options.backlog, ctx);
         self.monitor(NODE_MONITOR, ctx);
         self.monitor(MASTER_MONITOR, ctx);
+
+        // Without an elector, only a failed write tells an active that it has been replaced
+        // (`VerifyActiveStatusThread`).
         let has_zookeeper_store = matches!(self.store.backend, Backend::ZooKeeper(_));
         if has_zookeeper_store
             && self.options.failover == Failover::Manual
@@ -211,6 +218,7 @@ impl ResourceManager {
         {
             self.monitor(VERIFY, ctx);
         }
+
         if self.options.rules.refreshes_first || self.refresh() {
             self.end_transition(true, ctx);
         } else {

@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 
 use hadr_core::engine::{Ctx, SimDuration, Tag};
 use hadr_core::history::ContentHash;
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
 use hadr_core::rpc::retry::Failure;
 use hadr_hdfs::api::client_namenode::{
@@ -247,7 +248,12 @@ impl HdfsStore {
             self.steps.push_front(Step::Read { key, word, times: times - 1 });
         }
         let ClientResponse::Listing { entries, more } = response else { return };
-        for (name, status) in entries.iter().filter(|(name, _)| name & 3 != TMP) {
+
+        // A `.tmp` file may be incomplete. A `.new` file is complete, and is the only copy if its
+        // writer failed between the deletion and the rename.
+        let is_complete =
+            |name: u64| mutation!("yarn/ignore-interrupted-update", name & 3 != TMP, name & 3 == 0);
+        for (name, status) in entries.iter().filter(|(name, _)| is_complete(*name)) {
             self.records.0.insert(name >> 2, status.content.0 ^ CONTENT_MASK);
             if name & 3 == NEW {
                 self.replace(name >> 2);
@@ -258,6 +264,7 @@ impl HdfsStore {
                 .steps
                 .push_front(Step::List { after: entries.last().map(|entry| entry.0) });
         }
+
         self.steps.extend(self.records.0.iter().map(|(&key, &word)| Step::Read {
             key,
             word,

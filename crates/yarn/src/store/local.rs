@@ -1,4 +1,6 @@
 //! A store on the ResourceManager's own disk: LevelDB, or the file system store with a `file:` URI.
+//!
+//! It has one writer and needs no fencing, but a failover to another host finds none of its state.
 
 use hadr_core::engine::{Ctx, DiskOutcome, FileName, Record, Tag};
 

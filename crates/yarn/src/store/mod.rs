@@ -3,6 +3,8 @@
 mod entry;
 mod hdfs;
 mod local;
+#[cfg(test)]
+mod tests;
 mod zookeeper;
 
 use std::collections::VecDeque;

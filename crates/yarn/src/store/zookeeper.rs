@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 
 use hadr_core::engine::Ctx;
+use hadr_core::mutation;
 use hadr_zookeeper::acl::{Acl, Perms};
 use hadr_zookeeper::api::{
     ZkAnswer, ZkError, ZkRequest, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
@@ -89,6 +90,7 @@ impl ZkStore {
             StoreOp::Load { older } => {
                 let folders = [TOKENS, APPLICATIONS].map(|name| self.child(name));
                 self.steps.extend(lineage(&self.root).map(|path| Step::Ensure(path.into())));
+                // Before any read, or this active could miss a write of the previous one.
                 self.steps.push_back(Step::Claim);
                 self.steps.extend(folders.clone().map(Step::Ensure));
                 self.steps.extend([Step::Ensure(self.path(VERSION)), Step::Read(EPOCH)]);
@@ -123,16 +125,19 @@ impl ZkStore {
         if let Some(op) = new {
             self.begin(op);
         }
+
         if self.awaited.is_some() || self.error.is_some() {
             return self.error.map(Err);
         }
         let Some(step) = self.steps.front() else {
             return Some(Ok(std::mem::take(&mut self.records)));
         };
+
         let request = match step {
             Step::Ensure(path) => create_empty(path),
             Step::Claim if !self.is_fenced => ZkRequest::set_acl(&self.root, Acl::OPEN),
             Step::Claim => {
+                // ADMIN stays shared, so that the next active can take over in turn.
                 let shared = Perms::READ.union(Perms::WRITE).union(Perms::ADMIN);
                 let exclusive = Perms::CREATE.union(Perms::DELETE);
                 ZkRequest::set_acl(&self.root, Acl::new(curator.identity, exclusive, shared))
@@ -143,7 +148,10 @@ impl ZkStore {
             Step::Put { key, .. } | Step::Remove(key) => {
                 ZkRequest::Exists { path: self.path(*key), watch: false }
             }
+            Step::Fenced(Some(write)) if mutation!("yarn/no-fencing-lock") => write.clone(),
             Step::Fenced(write) => {
+                // The ACL of the root does not cover deeper znodes. The lock is a child of the
+                // root, and a multi fails as a whole.
                 let path = self.child("RM_ZK_FENCING_LOCK");
                 let (lock, unlock) =
                     (create_empty(&path), ZkRequest::Delete { path, version: None });
@@ -210,7 +218,9 @@ impl ZkStore {
     fn on_read(&mut self, key: u64, word: u64) {
         self.records.0.insert(key, word);
         if key == EPOCH {
-            let data = ZnodeData { word: word + 1, bytes: 8 };
+            // `getAndIncrementEpoch`: stored before use, so no two actives get the same epoch.
+            let data =
+                ZnodeData { word: mutation!("yarn/no-epoch-increment", word + 1, word), bytes: 8 };
             self.steps.push_front(Step::Put { key, data, is_update: true });
         } else if key < FIRST_TOKEN && key & 0xff == 0 {
             self.steps.push_front(Step::List(self.path(key)));

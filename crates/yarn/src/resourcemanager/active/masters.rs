@@ -2,6 +2,7 @@
 
 use hadr_core::engine::Ctx;
 use hadr_core::history::HistoryEvent;
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::RemoteException;
 
 use super::{ActiveServices, Attempt, Phase};
@@ -12,7 +13,8 @@ use crate::records::{AppState, AttemptId, ContainerId, FinalState};
 impl ActiveServices {
     pub(crate) fn on_master(
         &mut self,
-        (id, request): (AttemptId, MasterRequest),
+        id: AttemptId,
+        request: MasterRequest,
         ctx: &mut Ctx<'_>,
     ) -> Result<MasterResponse, RemoteException> {
         let application = self.applications.get_mut(&id.app).ok_or(ATTEMPT_NOT_FOUND)?;
@@ -20,18 +22,22 @@ impl ActiveServices {
             let is_unregistered = matches!(application.state, AppState::Ended(_));
             return Ok(MasterResponse::Finished { is_unregistered });
         }
+
+        // An ApplicationMaster that was given up may still run. This error is what stops it.
         let attempt = self
             .attempts
             .get_mut(&id.app)
-            .filter(|attempt| attempt.id == id)
+            .filter(|attempt| mutation!("yarn/accept-stale-attempt", attempt.id == id, true))
             .ok_or(ATTEMPT_NOT_FOUND)?;
         attempt.last_heartbeat = ctx.now().monotonic;
+
         match (attempt.phase, request) {
             (Phase::Launched | Phase::Running, MasterRequest::Register) => {
                 (attempt.phase, application.state) = (Phase::Running, AppState::Running);
                 attempt.last_response = Allocation::default();
                 Ok(MasterResponse::Registered)
             }
+            // The last response was lost. A new one would leak the containers that it carried.
             (Phase::Running, MasterRequest::Allocate { response_id, .. })
                 if response_id + 1 == attempt.last_response.response_id =>
             {

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Monotonic};
+use hadr_core::mutation;
 
 use super::Options;
 use crate::api::{Allocation, StartContainer};
@@ -129,6 +130,7 @@ impl ActiveServices {
             }
         }
         let options = &services.options;
+        // Nodes and ApplicationMasters need time to report the containers that already run.
         if options.is_work_preserving
             && (records.older(options.older_applications) != 0 || !services.applications.is_empty())
         {
@@ -169,8 +171,11 @@ impl ActiveServices {
         }
     }
 
-    /// The attempt, if it is its application's current one.
+    /// The attempt, if it is its application's current one. Container numbers repeat between
+    /// attempts, so a late report about an earlier attempt could otherwise end this one.
     fn current(&mut self, id: AttemptId) -> Option<&mut Attempt> {
-        self.attempts.get_mut(&id.app).filter(|attempt| attempt.id == id)
+        self.attempts
+            .get_mut(&id.app)
+            .filter(|attempt| mutation!("yarn/apply-stale-report", attempt.id == id, true))
     }
 }

@@ -4,6 +4,7 @@
 use hadr_core::collections::OrdSet;
 use hadr_core::engine::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::mutation;
 
 use super::{ActiveServices, Node, Phase};
 use crate::api::{NodeRequest, NodeResponse, NodeStatus};
@@ -102,6 +103,7 @@ impl ActiveServices {
         let masters = self.attempts.values().filter(|attempt| attempt.master != 0).count() as u64;
         let room = (capacity / 2).max(1).saturating_sub(masters);
         let Some(node) = self.nodes.get_mut(&on) else { return };
+
         let mut new_masters = Vec::new();
         for attempt in self.attempts.values_mut() {
             if node.capacity <= node.containers.len() as u64 {
@@ -112,13 +114,17 @@ impl ActiveServices {
             if !is_master && attempt.asked == 0 {
                 continue;
             }
+
+            // The count restarts after a failover, so only the epoch keeps IDs unique (YARN-2052).
+            let epoch = mutation!("yarn/no-container-epoch", self.epoch, 0);
             attempt.container_count += 1;
             let id = ContainerId {
                 attempt: attempt.id,
-                number: self.epoch << EPOCH_SHIFT | attempt.container_count,
+                number: epoch << EPOCH_SHIFT | attempt.container_count,
             };
             let container = Container { id, node: on, rm_identifier: self.cluster_timestamp_ms };
             node.containers.insert(id);
+
             if is_master {
                 (attempt.master, attempt.phase) = (id.number, Phase::Saving(Some(container)));
                 new_masters.push(id);
@@ -127,6 +133,7 @@ impl ActiveServices {
                 attempt.next_response.allocated.push(container);
             }
         }
+
         for master in new_masters {
             self.store_attempt(master.attempt, master.number, None);
         }
