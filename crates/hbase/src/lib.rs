@@ -17,6 +17,8 @@ mod rpc;
 mod storage;
 pub mod system;
 mod tags;
+#[cfg(test)]
+mod tests;
 mod wire;
 mod zk;
 

@@ -3,6 +3,7 @@
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_core::engine::{Ctx, Tag, Timer};
+use hadr_core::mutation;
 use hadr_hdfs::api::client_namenode::FilePath;
 
 use super::Clients;
@@ -93,6 +94,7 @@ impl ActiveMaster {
         ctx: &mut Ctx<'_>,
     ) {
         let mut gone = Vec::from_iter(self.assignments.online.difference(znodes).copied());
+        // A server that was expired by its restart keeps its znode until its session ends.
         self.assignments.online.extend(znodes.difference(&self.dead).copied());
         if self.stage == Stage::ListingServers {
             self.stage = Stage::WaitingForServers;
@@ -115,7 +117,10 @@ impl ActiveMaster {
         io: &mut Services,
         ctx: &mut Ctx<'_>,
     ) -> Reply {
-        let is_dead = self.dead.contains(&server);
+        // An expired server's regions go to others, whether or not it still runs. The exception
+        // makes it abort, which ends its stale reads (`ServerManager.checkIsDead`).
+        let is_dead = mutation!("hbase/accept-dead-server", self.dead.contains(&server), false);
+
         match status {
             _ if self.stage == Stage::ListingServers => return Err(NOT_RUNNING_YET),
             Status::Report if is_dead && !io.cluster.rules.rejects_late_reports => {
@@ -123,7 +128,9 @@ impl ActiveMaster {
             }
             _ if is_dead => return Err(YOU_ARE_DEAD),
             Status::Report => {}
+            Status::Startup if mutation!("hbase/keep-previous-incarnation") => {}
             Status::Startup => {
+                // A restart proves that the previous incarnation is dead, whatever its session.
                 let stale =
                     self.assignments.online.iter().filter(|old| server.is_restart_of(**old));
                 self.expire(stale.copied().collect(), clients, io, ctx);

@@ -5,6 +5,7 @@
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::{Ctx, SimDuration, Tag};
+use hadr_core::mutation;
 
 use super::Clients;
 use super::action_checks::AssignmentCheck;
@@ -152,8 +153,12 @@ impl Assignments {
             Procedure::Close { region, .. } => (region, Phase::Closed),
             Procedure::SplitWal(_) => return,
         };
+
+        // Reports are retried and can be late. One for an earlier transition could mark a region
+        // as closed, and so give it a second server, while it is open.
         let state = self.states.get(&region).filter(|state| state.server == server);
-        if state.and_then(|state| Self::procedure(region, *state)) == Some(procedure) {
+        let is_awaited = state.and_then(|state| Self::procedure(region, *state)) == Some(procedure);
+        if mutation!("hbase/accept-stale-report", is_awaited, state.is_some()) {
             self.change(region, phase, server, io, ctx);
         }
     }

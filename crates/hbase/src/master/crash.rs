@@ -4,6 +4,7 @@
 //! repeats the last stored step.
 
 use hadr_core::engine::Ctx;
+use hadr_core::mutation;
 use hadr_hdfs::api::client_namenode::FilePath;
 
 use super::assignment::Assignments;
@@ -103,9 +104,12 @@ impl CrashProcedure {
         let server = self.server;
         let carries_meta = assignments.states[&META].holder() == Some(server);
         let step = self.step;
+
+        // A region opens elsewhere only after the split, or it would lack its unflushed edits.
         let is_ready = Row::Crash(server).get(io) == Some(step.min(Step::Assign) as u64)
             && match step {
                 Step::Start => true,
+                Step::SplitLogs if mutation!("hbase/assign-without-split") => true,
                 Step::SplitMetaLogs | Step::SplitLogs => self.split(splits, io, ctx),
                 Step::GetRegions => assignments.is_loaded() && assignments.is_open(META),
                 Step::Assign => assignments.is_loaded(),
@@ -114,6 +118,7 @@ impl CrashProcedure {
         if !is_ready {
             return false;
         }
+
         self.step = match step {
             Step::Start if carries_meta => Step::SplitMetaLogs,
             Step::Start | Step::SplitMetaLogs => {
@@ -131,6 +136,8 @@ impl CrashProcedure {
             Step::Assign => {
                 ctx.tracepoint(events::REASSIGNED.tracepoint());
                 for region in &self.regions {
+                    // A region that has moved may be open, and would get a second server
+                    // (HBASE-23594).
                     let has_moved = assignments.states[region].holder() != Some(server);
                     if !(has_moved && io.cluster.rules.rechecks_location) {
                         assignments.reassign(*region, io, ctx);

@@ -26,6 +26,7 @@ impl Splits {
     }
 
     pub(super) fn on_done(&mut self, worker: ServerName, path: FilePath, has_succeeded: bool) {
+        // The file of an expired worker has gone to another, whose split may still be running.
         if self.workers.get(&path) == Some(&worker) {
             self.workers.remove(&path);
             self.failed.extend((!has_succeeded).then_some(path.directory));

@@ -10,6 +10,7 @@ use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Tag};
 use hadr_core::history::{Role, Term};
 use hadr_core::model::{Build, Placed};
+use hadr_core::mutation;
 use hadr_hdfs::api::client_namenode::FilePath;
 use hadr_zookeeper::api::ZnodeMode;
 use reporter::Reporter;
@@ -63,11 +64,14 @@ impl RegionServer {
                 return;
             }
         };
+
+        // A delayed or repeated call must not undo a later procedure.
         let hosted = self.regions.entry(region).or_default();
-        if version < hosted.version {
+        if mutation!("hbase/run-stale-procedure", version < hosted.version, false) {
             return;
         }
         hosted.version = version;
+
         match hosted.phase {
             phase if phase == goal => self.report(procedure, true),
             Phase::Closed => {
@@ -153,7 +157,10 @@ impl Server for RegionServer {
                 }
                 _ => Err(NOT_SERVING),
             },
-            Request::Execute(server, procedure) if server == ServerName::own(ctx) => {
+            // The regions of an earlier incarnation belong to its crash procedure.
+            Request::Execute(server, procedure)
+                if mutation!("hbase/ignore-start-code", server == ServerName::own(ctx), true) =>
+            {
                 self.execute(procedure, io, ctx);
                 Ok(RowResponse::default())
             }

@@ -3,6 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::{Ctx, SimDuration, Tag};
 use hadr_core::history::ContentHash;
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
 use hadr_core::rpc::retry::Failure;
 use hadr_hdfs::api::client_namenode::{
@@ -80,13 +81,19 @@ const fn delete(path: FilePath) -> Step {
     Step::Call(ClientRequest::Delete { path })
 }
 
+/// Lease recovery closes the file, so its writer can acknowledge nothing that the read misses. The
+/// file is deleted last, so that a failed split can be repeated.
 fn split(path: FilePath, cluster: &Cluster) -> Vec<Step> {
+    let recover = mutation!("hbase/no-lease-recovery", Step::RecoverLease(path), Step::Barrier);
     let work = Step::Work(cluster.config.get(keys::HADR_SPLIT_WORK));
-    vec![Step::RecoverLease(path), Step::Read(path), work, Step::Distribute, delete(path)]
+    vec![recover, Step::Read(path), work, Step::Distribute, delete(path)]
 }
 
+/// The rename precedes the listing. Otherwise a server that is still running could roll to a new
+/// file, which would never be split (HBASE-2312).
 fn fence(server: ServerName, directory: u64, each: Each) -> Vec<Step> {
     let from = paths::wals(server);
+    let directory = mutation!("hbase/no-wal-rename", directory, from);
     let rename = (from != directory).then(|| Step::Ensure(rename_directory(from, directory)));
     [Step::Barrier].into_iter().chain(rename).chain([list(directory, each)]).collect()
 }
@@ -153,6 +160,7 @@ impl Attempt {
         for (region, edits) in by_region {
             let from = names.next(ctx);
             let to = FilePath { directory: paths::region(cluster.id, region), ..from };
+            // The rename makes the file visible only when it is complete.
             let commit = Step::Call(ClientRequest::Rename { from, to });
             let [source, target] = [from.directory, to.directory].map(mkdirs);
             self.do_next(vec![source, Step::Write(from, edits), target, commit]);
@@ -231,7 +239,8 @@ impl Attempt {
             Each::Return => self.files.push(path),
             Each::Read => self.steps.push(Step::Read(path)),
             Each::Split => self.do_next(split(path, cluster)),
-            Each::RecoverMaster if path.name == me.0 => {}
+            Each::RecoverMaster
+                if mutation!("hbase/no-master-fencing", path.name == me.0, true) => {}
             Each::RecoverMaster => {
                 let master = ServerName(path.name);
                 self.steps.push(delete(path));

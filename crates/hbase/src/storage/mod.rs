@@ -3,6 +3,8 @@
 mod job;
 pub(crate) mod paths;
 mod region;
+#[cfg(test)]
+mod tests;
 mod wal;
 
 use std::collections::VecDeque;
