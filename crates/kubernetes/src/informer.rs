@@ -10,6 +10,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::{Ctx, Input, Monotonic, Purpose, SimDuration, Tag};
 use hadr_core::model::{EventSpec, Placed, Population};
+use hadr_core::mutation;
 use hadr_etcd::api::{Key, KeyRange, KeyValue, Reply, Request, Response, Value};
 use hadr_etcd::client_lib::{Client, Policy};
 use hadr_etcd::system::record;
@@ -221,9 +222,18 @@ impl Informer {
         if self.updating.contains_key(&key) {
             return false;
         }
+
         self.updates += 1;
         self.updating.insert(key, self.updates);
-        let request = Request::compare_and_swap(key, self.version(key), value);
+
+        // The lease does not fence, so this comparison is all that stops a deposed leader, or any
+        // client with a stale cache, from undoing a newer update.
+        let request = match value {
+            Some(value) if mutation!("kubernetes/ignore-resource-version") => {
+                Request::put(key, value)
+            }
+            value => Request::compare_and_swap(key, self.version(key), value),
+        };
         self.client.call(
             Token::Update { key, number: self.updates, announcement },
             request,

@@ -16,4 +16,6 @@ mod layout;
 mod objects;
 mod scheduler;
 pub mod system;
+#[cfg(test)]
+mod tests;
 mod waits;

@@ -5,6 +5,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Monotonic, SimDuration, Tag};
+use hadr_core::mutation;
 
 use super::MONITOR;
 use crate::events::{DETECTS, NODE_NOT_READY, TAINTED};
@@ -104,10 +105,13 @@ impl NodeLifecycle {
             true => SECONDARY_RATE,
             false => self.rate,
         };
+        let is_full_disruption =
+            mutation!("kubernetes/evict-all-nodes", nodes.len() <= down, false);
+
         let now = ctx.now().monotonic;
         for &id in nodes {
             let node = api.node(id);
-            let is_tainted = !node.is_ready && down < nodes.len();
+            let is_tainted = !node.is_ready && !is_full_disruption;
             if node.is_tainted && !is_tainted {
                 api.update(id, Node { is_tainted, ..node }, None, ctx);
             } else if is_tainted && !node.is_tainted && rate != 0 && self.next_taint_at <= now {

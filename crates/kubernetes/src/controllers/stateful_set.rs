@@ -4,6 +4,7 @@
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::{Ctx, SimDuration, Tag};
+use hadr_core::mutation;
 
 use super::MIN_READY;
 use crate::events::{CREATED, DELETED};
@@ -42,10 +43,16 @@ impl StatefulSets {
         let (mut is_blocked, mut last_unfinished) = (false, None);
         for spec in &set.pods {
             let pod = api.pod(spec);
-            if pod.phase == Phase::Deleted && !is_blocked {
+            let is_gone = mutation!(
+                "kubernetes/replace-terminating-pod",
+                pod.phase == Phase::Deleted,
+                pod.phase != Phase::Wanted
+            );
+            if is_gone && !is_blocked {
                 let new = Pod { uid: pod.uid + 1, revision, phase: Phase::Wanted, ..pod };
                 api.update(spec.id, new, Some((CREATED, 0)), ctx);
             }
+
             // The first pods were ready before the run.
             let min_ready = if pod.uid == 0 { SimDuration::ZERO } else { self.min_ready };
             let is_available = waits.has_held(
@@ -59,6 +66,7 @@ impl StatefulSets {
                 last_unfinished = Some((spec.id, pod));
             }
         }
+
         // An update proceeds from the highest ordinal, whichever pod holds the active role.
         if let Some((id, pod)) = last_unfinished.filter(|_| !is_blocked)
             && pod.revision != revision

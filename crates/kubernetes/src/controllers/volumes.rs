@@ -2,6 +2,7 @@
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::{Ctx, SimDuration, Tag};
+use hadr_core::mutation;
 
 use super::{ATTACH, FORCE_DETACH};
 use crate::events::DETACHED;
@@ -38,8 +39,13 @@ impl Volumes {
         if spec.volume != Volume::Network {
             return;
         }
-        let (wanted, Attachment { node, is_in_use }) = (api.pod(spec).node, api.attachment(spec));
+
+        let wanted = api.pod(spec).node;
+        let Attachment { node, is_in_use } = api.attachment(spec);
         let tag = |kind| Tag::with(kind, spec.id.0.into());
+
+        // A node that has the volume mounted may still write to it. Only the operator's taint or a
+        // long silence overrides that.
         let old = node.filter(|_| node != wanted).map(|node| api.node(node));
         let is_overdue = waits.has_held(
             tag(FORCE_DETACH),
@@ -47,11 +53,14 @@ impl Volumes {
             UNMOUNT_WAIT,
             ctx,
         );
-        if old.is_some_and(|old| !is_in_use || old.is_out_of_service || is_overdue && !old.is_ready)
+        let is_unmounted = mutation!("kubernetes/detach-mounted-volume", !is_in_use, true);
+        if old
+            .is_some_and(|old| is_unmounted || old.is_out_of_service || is_overdue && !old.is_ready)
         {
             let detached = Attachment { node: None, is_in_use: false };
             api.update(spec.id, detached, Some((DETACHED, is_in_use.into())), ctx);
         }
+
         if waits.has_held(tag(ATTACH), node.is_none() && wanted.is_some(), self.attach, ctx) {
             api.update(spec.id, Attachment { node: wanted, is_in_use: false }, None, ctx);
         }

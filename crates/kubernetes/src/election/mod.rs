@@ -9,6 +9,7 @@ use action_checks::ActionChecks;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::{Ctx, Monotonic, Purpose, SimDuration, Tag, Timer};
+use hadr_core::mutation;
 use hadr_etcd::api::{Key, KeyValue, Reply, Request, Response};
 use hadr_etcd::system::record;
 
@@ -57,7 +58,8 @@ pub(crate) struct Elector {
 
 /// `holderIdentity` includes a UUID, so a restarted leader waits for its own old lease.
 fn identity(ctx: &Ctx<'_>) -> u64 {
-    u64::from(ctx.me().0) << 32 | u64::from(ctx.starts())
+    let start = mutation!("kubernetes/reuse-holder-identity", ctx.starts(), 0);
+    u64::from(ctx.me().0) << 32 | u64::from(start)
 }
 
 impl Elector {
@@ -100,9 +102,12 @@ impl Elector {
     /// `tryAcquireOrRenew`
     pub(crate) fn attempt(&mut self, api: &mut Informer, ctx: &mut Ctx<'_>) {
         self.attempted_at = ctx.now().monotonic;
-        if self.is_leader && self.deadline.is_none() {
+
+        // Nothing tells an isolated leader of a takeover, so it must stop before its lease expires.
+        if self.is_leader && self.deadline.is_none() && !mutation!("kubernetes/no-renew-deadline") {
             self.deadline = Some(ctx.arm(self.renew_deadline, Tag::new(RENEW_DEADLINE)));
         }
+
         let is_held = self.observed.is_own && self.attempted_at < self.observed.expiry;
         self.request(if is_held { Step::FastUpdate } else { Step::Get }, api, ctx);
     }
@@ -123,8 +128,14 @@ impl Elector {
         } else {
             ctx.check(self.checks.may_replace(self.observed.version, ctx.now().monotonic));
             let lease = [identity(ctx), self.duration.as_nanos(), self.next_transitions()];
-            Request::compare_and_swap(self.key, self.observed.version, Some(lease.into()))
+            // Of several candidates that have read the same version, only one can replace it.
+            mutation!(
+                "kubernetes/unconditional-lease-update",
+                Request::compare_and_swap(self.key, self.observed.version, Some(lease.into())),
+                Request::put(self.key, lease.into())
+            )
         };
+
         // `NewFromKubeconfig`: one hung request must not use up the deadline.
         api.call(0, request, self.renew_deadline.scaled(1, 2).max(SimDuration::from_secs(1)), ctx);
     }
@@ -133,7 +144,8 @@ impl Elector {
         let now = ctx.now().monotonic;
         match reply {
             Ok(Response::Written(version)) => {
-                let (transitions, expiry) = (self.next_transitions(), now + self.duration);
+                let transitions = self.next_transitions();
+                let expiry = now + self.duration;
                 self.observed = Observed { version, is_own: true, transitions, expiry };
                 self.is_leader = true;
                 ctx.cancel(self.deadline.take().unwrap_or(Timer::NONE));
@@ -141,7 +153,11 @@ impl Elector {
             }
             Ok(Response::Range { items, .. }) => {
                 self.observe(items.first(), ctx);
-                match self.observed.is_own || self.observed.expiry <= now {
+                // Until its lease expires, the holder may act without contacting anyone.
+                let is_expired = self.observed.expiry <= now;
+                match self.observed.is_own
+                    || mutation!("kubernetes/take-unexpired-lease", is_expired, true)
+                {
                     true => self.request(Step::Update, api, ctx),
                     false => self.retry_later(ctx),
                 }
@@ -161,6 +177,7 @@ impl Elector {
         if !is_own {
             self.checks.on_foreign_lease(*version, duration, now);
         }
+        // Only a renewal restarts the wait, so that the lease of a dead holder expires.
         if *version != self.observed.version {
             self.observed = Observed {
                 version: *version,
