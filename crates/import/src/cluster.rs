@@ -55,6 +55,10 @@ pub(super) struct Cluster {
     pub(super) workload_roles: BTreeSet<&'static str>,
     /// Notes to show the user.
     pub(super) notes: Vec<(SourcePos, String)>,
+    /// Says that `fs.defaultFS` is not a nameservice. Withdrawn if it names the routers.
+    pub(super) default_fs_note: Option<(SourcePos, String)>,
+    /// The settings that are read, but whose values are not fully simulated.
+    pub(super) partly_modelled: Vec<SourcePos>,
 }
 
 impl Cluster {
@@ -67,6 +71,12 @@ impl Cluster {
 
     pub(super) fn note(&mut self, place: SourcePos, note: &str) {
         self.notes.push((place, note.to_string()));
+    }
+
+    /// Like [`Self::note`], and lists the setting as only partly simulated.
+    pub(super) fn note_unmodelled(&mut self, place: SourcePos, note: &str) {
+        self.note(place, note);
+        self.partly_modelled.push(place);
     }
 
     /// The host of each process with `role`, in numbering order.
@@ -263,7 +273,14 @@ impl ClusterBuilder<'_> {
         }
         let groups = Vec::from_iter(ids.iter().map(|(group, _)| group.as_str()));
         self.keys.take("fs.defaultFS");
-        self.cluster.notes.extend(consistency::default_filesystem_note(self.keys, &groups));
+        let note = consistency::default_filesystem_note(self.keys, &groups);
+        let default = self.keys.scoped("fs.defaultFS", &[]);
+        if default.is_some_and(|set| set.value.starts_with("viewfs://")) {
+            // The note concerns a link of the mount table.
+            self.cluster.notes.extend(note);
+        } else {
+            self.cluster.default_fs_note = note;
+        }
         Ok(automatic)
     }
 
@@ -462,7 +479,7 @@ impl ClusterBuilder<'_> {
             Some(set) if is_modelled(set) => addresses::reject_nameservice_port(self.keys, group)?,
             Some(set) => {
                 let note = format!("{provider} is not modelled; using {} instead", PROVIDERS[0]);
-                self.note(set.place, &note);
+                self.cluster.note_unmodelled(set.place, &note);
             }
             None => {
                 let note = format!(

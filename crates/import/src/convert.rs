@@ -74,15 +74,24 @@ pub(crate) fn convert(mut draft: Draft<'_>) -> Result<Imported, Diagnostic> {
     let (cluster, mut notes) = (take(&mut draft.cluster), take(&mut draft.notes));
     let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
     notes.extend(draft.table.complete(&hosts));
-    Converter { vocabulary: draft.vocabulary, sources: &draft.sources, notes, said }
-        .finish(draft.inputs, cluster, take(&mut draft.properties), &draft.settings, &draft.table)
-        .map_err(|error| draft.diagnostic(error))
+    let partly_modelled = cluster.partly_modelled.clone();
+    Converter {
+        vocabulary: draft.vocabulary,
+        sources: &draft.sources,
+        notes,
+        partly_modelled,
+        said,
+    }
+    .finish(draft.inputs, cluster, take(&mut draft.properties), &draft.settings, &draft.table)
+    .map_err(|error| draft.diagnostic(error))
 }
 
 struct Converter<'a> {
     vocabulary: &'a Vocabulary,
     sources: &'a Sources,
     notes: Vec<(SourcePos, String)>,
+    /// The settings that are read, but whose values are not fully simulated.
+    partly_modelled: Vec<SourcePos>,
     said: Vec<RawSetting>,
 }
 
@@ -95,7 +104,7 @@ impl Converter<'_> {
         others: &[(&'static str, Vec<Line>)],
         table: &HostTable,
     ) -> Result<Imported, SpannedError> {
-        self.notes.extend(cluster.notes.iter().cloned());
+        self.notes.extend(cluster.notes.iter().chain(&cluster.default_fs_note).cloned());
         self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
         let mut written: Vec<ImportedSection> =
             self.vocabulary.sections.iter().map(ImportedSection::new).collect();
@@ -169,7 +178,14 @@ impl Converter<'_> {
             keys.assume("hadr.database.single-process", "true");
         }
         let places = unused.iter().map(|(place, key, _)| (*place, key.as_str()));
-        crate::ignored::list_ignored(&mut written, &settings, places, &self.notes, self.sources);
+        let partly_modelled = &self.partly_modelled;
+        crate::ignored::list_ignored(
+            &mut written,
+            &settings,
+            places,
+            partly_modelled,
+            self.sources,
+        );
         unused.sort();
         self.notes.sort();
         self.notes.dedup();
@@ -250,6 +266,7 @@ impl Converter<'_> {
                 let note = "sshfence cannot use a public or Ed25519 key; this is not modelled, so \
                             the simulated login succeeds";
                 self.notes.push((set.place, note.to_string()));
+                self.partly_modelled.push(set.place);
             }
             if found.key.name() == "dfs.datanode.socket.write.timeout" && set.value == "0" {
                 let note = format!(
@@ -332,6 +349,7 @@ impl Converter<'_> {
             let note = "a negative snapshotSizeFactor is not modelled: the simulated leader still \
                         syncs learners from its transaction log";
             self.notes.push((line.place, note.to_string()));
+            self.partly_modelled.push(line.place);
             return Ok(false);
         }
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
@@ -413,7 +431,7 @@ impl Converter<'_> {
         }
         match key.check(value) {
             Ok(()) => Ok(Some(value.to_string())),
-            Err(_) if key.expected() == "true or false" => {
+            Err(_) if key.expected() == bool::EXPECTED => {
                 let note = format!("{name} is neither true nor false; using the default");
                 self.notes.push((place, note));
                 Ok(None)

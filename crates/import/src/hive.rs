@@ -59,7 +59,7 @@ pub(super) fn add(
     if DISCOVERY.iter().filter_map(|key| builder.keys.take(key)).any(is_discovered) {
         let note = "Metastore discovery through ZooKeeper is not modelled; assuming two Metastores \
                     on separate hosts, both known to clients";
-        builder.note(builder.place(key), note);
+        builder.cluster.note_unmodelled(builder.place(key), note);
         uris = vec!["metastore1".to_string(), "metastore2".to_string()];
     }
     let mut seen = std::collections::BTreeSet::new();
@@ -167,7 +167,7 @@ impl ClusterBuilder<'_> {
         if !others.is_empty() {
             let note =
                 format!("{CONNECTION_URL}: options not modelled: {}", name_list(&others, 70));
-            self.note(place, &note);
+            self.cluster.note_unmodelled(place, &note);
         }
         if let Some(set) = self.keys.properties.get_mut(CONNECTION_URL) {
             set.value = sanitize_jdbc_url(url);

@@ -9,29 +9,25 @@ use hadr_scenario::syntax::plain_text::printable;
 
 use crate::write::ImportedSection;
 
-/// Marks a note about a setting that is read, but whose value is not fully simulated.
-const NOT_MODELLED: &str = "not modelled";
-
 /// Adds [`LIST_KEY`] to each family that needs it. `unused` yields the unused keys with their
 /// positions, which several settings from an export may share.
 pub(crate) fn list_ignored<'a>(
     sections: &mut [ImportedSection],
     settings: &[RawSetting],
     unused: impl Iterator<Item = (SourcePos, &'a str)>,
-    notes: &[(SourcePos, String)],
+    partly_modelled: &[SourcePos],
     sources: &Sources,
 ) {
     let position = |place: SourcePos| (sources.name(place.source), sources.line_and_column(place));
     let unused = BTreeSet::from_iter(unused.map(|(place, key)| (position(place), key)));
-    let noted = notes.iter().filter(|(_, note)| note.contains(NOT_MODELLED));
-    let noted = BTreeSet::from_iter(noted.map(|(place, _)| position(*place)));
+    let partial = BTreeSet::from_iter(partly_modelled.iter().map(|place| position(*place)));
     let mut by_family: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for RawSetting { name, key, family, at, .. } in settings {
         let Some(family) = *family else { continue };
         let at = (at.file.as_str(), (at.line, at.column));
         let suffix = match () {
             () if unused.contains(&(at, key)) && is_failover_related(family, name) => "",
-            () if noted.contains(&at) => " (in part)",
+            () if partial.contains(&at) => " (in part)",
             () => continue,
         };
         by_family

@@ -127,7 +127,7 @@ impl Routers {
                 && !classes.iter().any(|class| set.value.ends_with(class))
             {
                 let note = format!("this class is not modelled; using {} instead", classes[0]);
-                cluster.note(set.place, &format!("{PREFIX}{key}: {note}"));
+                cluster.note_unmodelled(set.place, &format!("{PREFIX}{key}: {note}"));
             }
         }
         let mut builder = ClusterBuilder::new(cluster, keys, table);
@@ -149,7 +149,7 @@ impl Routers {
             let place = builder.place(&addresses[0]);
             assume(builder.keys, "hadr.client.router-nameservice", name, place);
             if is_default(builder.keys, name) {
-                builder.cluster.notes.retain(|(_, note)| !note.starts_with("fs.defaultFS = "));
+                builder.cluster.default_fs_note = None;
             } else {
                 builder.note(place, "assuming all clients use the routers");
             }

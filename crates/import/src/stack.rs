@@ -232,8 +232,10 @@ impl Stack {
         }
         let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
         if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
-            cluster
-                .note(line.place, "Galera is not modelled; using a primary with replicas instead");
+            cluster.note_unmodelled(
+                line.place,
+                "Galera is not modelled; using a primary with replicas instead",
+            );
         }
         let enabled = |sides: [&str; 2]| {
             let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));

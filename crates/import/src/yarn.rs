@@ -165,7 +165,7 @@ impl Builder<'_> {
             && is_ha
             && !class.ends_with("ConfiguredRMFailoverProxyProvider")
         {
-            self.cluster.note(
+            self.cluster.note_unmodelled(
                 place,
                 "this provider is not modelled; clients try the ResourceManagers in turn",
             );
@@ -206,8 +206,10 @@ impl Builder<'_> {
             self.keys.properties.get_mut(&key("store.class")).filter(|set| !set.value.is_empty());
         let class = class.map_or("FileSystemRMStateStore".to_string(), |set| {
             if set.value.contains('.') && !set.value.starts_with("org.apache.") {
-                self.cluster
-                    .note(set.place, "this store is not modelled; using the ZooKeeper store");
+                self.cluster.note_unmodelled(
+                    set.place,
+                    "this store is not modelled; using the ZooKeeper store",
+                );
                 set.value = "ZKRMStateStore".to_string();
             }
             set.value.clone()
@@ -252,7 +254,7 @@ impl Builder<'_> {
             if !hosts.is_empty() && !self.cluster.hosts_of(ZOOKEEPER).all(is_listed) {
                 let note = "a different list of ZooKeeper servers for YARN is not modelled; using \
                             the cluster's ensemble";
-                self.cluster.note(place, note);
+                self.cluster.note_unmodelled(place, note);
             }
             return Ok(());
         }

@@ -110,7 +110,8 @@ fn zone_attribute<'a>(
             .unwrap_or(ZONE));
     };
     if 1 < items(&line.value).count() {
-        draft.note(line.place, "awareness attributes after the first are not modelled");
+        let note = "awareness attributes after the first are not modelled";
+        draft.cluster.note_unmodelled(line.place, note);
     }
     if !nodes.iter().any(|node| {
         holds_data(&node.roles) && (has_unknown_zone(node) || has(node.file, attribute))

@@ -120,7 +120,8 @@ fn add_hdfs(hbase: &mut HBase, draft: &mut Draft<'_>) -> Option<String> {
     let [root, wal, distributed] = ["hbase.rootdir", "hbase.wal.dir", "hbase.cluster.distributed"]
         .map(|key| hbase.keys.take(key).zip(hbase.keys.place(key)));
     if let Some((_, place)) = distributed.filter(|(value, _)| !value.eq_ignore_ascii_case("true")) {
-        draft.note(place, "standalone HBase is not modelled; simulating a distributed cluster");
+        let note = "standalone HBase is not modelled; simulating a distributed cluster";
+        draft.cluster.note_unmodelled(place, note);
     }
     let groups = Vec::from_iter(draft.cluster.groups.iter().flatten().cloned());
     let mut group = None;

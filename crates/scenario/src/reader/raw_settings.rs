@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::engine::config::{Zero, parse_bytes, parse_duration};
+use hadr_core::engine::config::{Value, Zero, parse_bytes, parse_duration};
 use hadr_core::engine::time::SimDuration;
 
 use super::settings::find;
@@ -191,7 +191,7 @@ impl Scenario {
             None => (key.to_string(), row.stock_text(config.profile()), true),
         };
         // Hadoop parses booleans case-insensitively.
-        let text = if row.expected() == "true or false" { text.to_ascii_lowercase() } else { text };
+        let text = if row.expected() == bool::EXPECTED { text.to_ascii_lowercase() } else { text };
         let span = parse_duration(&text, Some(row.unit())).ok();
         let is_unlimited = row.zero() == Zero::Unlimited && span == Some(SimDuration::ZERO);
         let span = if is_unlimited { Some(SimDuration::MAX) } else { span };
