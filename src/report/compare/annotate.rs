@@ -1,20 +1,21 @@
-//! Adds to the detailed tables what only the assessment knows: the probes' resolution, and whether
-//! a data loss is within the RPO target.
+//! Supplies the comparison tables with what only the assessment knows, such as the resolution of
+//! the probes.
 
 use hadr_campaign::assessment::{Assessment, CellAssessment};
 use hadr_campaign::recovery::Figure;
-use hadr_core::engine::time::SimDuration;
+use hadr_campaign::summary::CellSummary;
 
 use super::figures::time;
-use super::overview::{NO_OUTAGE, Overview, OverviewCell};
-use super::table::{Table, duration_text};
-use crate::report::format::paint::Ink;
+use super::overview::{OverviewCell, has_no_outage};
 
-fn find<'a>(all: &'a Assessment, design: &str, disaster: &str) -> Option<&'a CellAssessment> {
-    all.cells.iter().find(|cell| cell.architecture == design && cell.disaster == disaster)
+pub(super) fn find<'a>(all: &'a Assessment, cell: &CellSummary) -> Option<&'a CellAssessment> {
+    all.cells
+        .iter()
+        .find(|one| one.architecture == cell.architecture && one.disaster == cell.disaster)
 }
 
-fn below(cell: &CellAssessment, service: &str) -> String {
+/// The text for an RTO of zero.
+pub(super) fn below(cell: &CellAssessment, service: &str) -> String {
     let figures = cell.services.get(service);
     if figures.is_some_and(|figures| figures.rto == Figure::UNKNOWN) {
         return "unknown".to_owned();
@@ -23,14 +24,15 @@ fn below(cell: &CellAssessment, service: &str) -> String {
     resolution.map_or("no fault".to_owned(), |resolution| format!("< {}", time(resolution)))
 }
 
-/// Completes an entry that was made from the statistics at the level of the headline.
+/// Completes an entry that was made from `statistics` at the level of the headline.
 pub(super) fn headline(
     entry: &mut OverviewCell,
+    statistics: &CellSummary,
     assessment: &Assessment,
     cell: &CellAssessment,
     service: &str,
 ) {
-    if entry.value == NO_OUTAGE {
+    if statistics.services.iter().any(|one| one.name == service && has_no_outage(one)) {
         entry.value = below(cell, service);
     }
 
@@ -40,41 +42,5 @@ pub(super) fn headline(
     }
     if !assessment.targets.full_recovery {
         entry.flags.extend(super::impact::flags(figures));
-    }
-}
-
-pub(super) fn overview(overview: &mut Overview, assessment: &Assessment) {
-    let Overview { title, corner, columns, rows } = overview;
-    for (row, entries) in rows {
-        for (column, entry) in columns.iter().zip(entries) {
-            let [design, disaster, service]: [&str; 3] =
-                if *corner == "design" { [row, column, title] } else { [title, row, column] };
-            let Some(cell) = find(assessment, design, disaster) else { continue };
-            headline(entry, assessment, cell, service);
-            for flag in entry.flags.iter_mut().filter(|_| cell.loss_within_target) {
-                if let Some(runs) = flag.text.strip_prefix("data loss") {
-                    (flag.text, flag.ink) = (format!("loss within RPO{runs}"), Ink::Faint);
-                }
-            }
-        }
-    }
-}
-
-pub(super) fn table(table: &mut Table, assessment: &Assessment) {
-    let zero = duration_text(SimDuration::ZERO);
-    for row in &mut table.rows {
-        let Some(cell) = find(assessment, &row.architecture, &table.disaster) else { continue };
-        for ((heading, _), entry) in table.columns.iter().zip(row.entries.iter_mut().flatten()) {
-            if heading.ends_with(" RTO") {
-                let below = below(cell, &table.service);
-                for text in [&mut entry.value, &mut entry.beneath] {
-                    if let Some(rest) = text.strip_prefix(&zero) {
-                        *text = format!("{below}{rest}");
-                    }
-                }
-            } else if cell.loss_within_target && ["data loss", "max RPO"].contains(heading) {
-                entry.ink = None;
-            }
-        }
     }
 }

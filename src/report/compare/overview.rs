@@ -4,10 +4,12 @@
 //! Each RTO carries flags such as data loss, because a design that diverges may also have the
 //! shortest outage.
 
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::level::level;
 use hadr_campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
 use hadr_core::engine::time::SimDuration;
 
+use super::annotate;
 use super::table::{ObservedGrade, rto_text, worst_grade};
 use crate::report::format::paint::Ink;
 
@@ -83,8 +85,29 @@ pub struct Flag {
     pub ink: Ink,
 }
 
+/// Returns the flags of a service. The last argument says whether a loss is within the RPO target.
+type FlagsOf = fn(&CellSummary, &ServiceSummary, bool) -> Vec<Flag>;
+
 /// The overview of each service.
 pub fn overviews(summary: &Summary) -> Vec<Overview> {
+    assessed_overviews(summary, None)
+}
+
+/// Like [`overviews`], with what the assessment adds to each cell.
+pub(super) fn assessed_overviews(
+    summary: &Summary,
+    assessment: Option<&Assessment>,
+) -> Vec<Overview> {
+    let entry = |cell: &CellSummary, service: &str, flags: FlagsOf| {
+        let assessed = assessment.and_then(|all| annotate::find(all, cell));
+        let accepts_loss = assessed.is_some_and(|assessed| assessed.loss_within_target);
+        let mut entry = overview_cell(cell, service, |cell, one| flags(cell, one, accepts_loss));
+        if let Some((all, assessed)) = assessment.zip(assessed) {
+            annotate::headline(&mut entry, cell, all, assessed, service);
+        }
+        entry
+    };
+
     let mut services: Vec<&str> = Vec::new();
     let (mut designs, mut disasters): (Vec<&str>, Vec<&str>) = (Vec::new(), Vec::new());
     let add = |names: &mut Vec<_>, name| {
@@ -101,18 +124,16 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
         let matches =
             |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
         let cell = summary.cells.iter().find(matches);
-        cell.map_or_else(OverviewCell::default, |cell| {
-            overview_cell(cell, service, flags_and_window)
-        })
+        cell.map_or_else(OverviewCell::default, |cell| entry(cell, service, flags_and_window))
     };
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
         let row = |cell: &CellSummary| {
-            let flags_of = |cell: &CellSummary, service: &ServiceSummary| {
-                service_flags(cell, service).into_iter().flatten().collect()
+            let flags_of: FlagsOf = |cell: &CellSummary, service: &ServiceSummary, accepts_loss| {
+                service_flags(cell, service, accepts_loss).into_iter().flatten().collect()
             };
             let mut cells: Vec<OverviewCell> =
-                services.iter().map(|service| overview_cell(cell, service, flags_of)).collect();
+                services.iter().map(|service| entry(cell, service, flags_of)).collect();
             let split_brain =
                 worst_grade(cell, None).and_then(|seen| split_brain_flag(&seen, &seen.title()));
             let split_brain = split_brain.map_or("none".to_owned(), |flag| flag.text);
@@ -201,50 +222,52 @@ pub(super) fn overview_cell(
     let Some(service) = cell.services.iter().find(|one| one.name == service) else {
         return OverviewCell { value: "n/a".into(), lacking: true, ..OverviewCell::default() };
     };
-    const NONE: Rto = Rto::Lasted(SimDuration::ZERO);
     let seen = service.rto.p50.as_ref().map(|p50| p50.at);
     let mut flags = flags(cell, service);
+    let noticed = service.noticed;
+    let has_outage = !has_no_outage(service);
+    if !has_outage && 0 < noticed.events {
+        let text = format!("outage {}/{}", noticed.events, noticed.of);
+        flags.insert(0, Flag { text, ink: Ink::Doubt });
+    }
     let value = match (seen, service.rto.max) {
-        (Some(NONE), _) | (None, Some(NONE) | None) => {
-            let noticed = service.noticed;
-            if 0 < noticed.events {
-                let text = format!("outage {}/{}", noticed.events, noticed.of);
-                flags.insert(0, Flag { text, ink: Ink::Doubt });
-            }
-            NO_OUTAGE.to_owned()
-        }
-        (Some(at), _) => rto_text(at),
+        (Some(at), _) if has_outage => rto_text(at),
         (None, Some(Rto::LongerThan(_))) => match service.rto.sorted.first() {
             Some(least @ Rto::LongerThan(_)) => rto_text(*least),
             Some(Rto::Lasted(_)) | None => "?".to_owned(),
         },
-        (None, Some(max)) => format!("≤ {}", rto_text(max)),
+        (None, Some(max)) if has_outage => format!("≤ {}", rto_text(max)),
+        _ => NO_OUTAGE.to_owned(),
     };
     OverviewCell { value, flags, lacking: false }
 }
 
+/// Whether the median RTO is zero, or the maximum if there are too few runs.
+pub(super) fn has_no_outage(service: &ServiceSummary) -> bool {
+    let shown = service.rto.p50.as_ref().map(|p50| p50.at).or(service.rto.max);
+    shown.is_none_or(|rto| rto == Rto::Lasted(SimDuration::ZERO))
+}
+
 /// The flags to show next to a service's RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let [not_injected, unrecovered, intermittent, partial, lost, partial_writes] =
-        service_flags(cell, service);
     let split_brain =
         worst_grade(cell, Some(&service.name)).and_then(|seen| split_brain_flag(&seen, seen.name));
-    [not_injected, unrecovered, intermittent, partial, split_brain, lost, partial_writes]
-        .into_iter()
-        .flatten()
-        .collect()
+    in_order(service_flags(cell, service, false), [split_brain, None])
 }
 
 /// Like [`flags`], with the dual-active duration on a separate line to save width.
-fn flags_and_window(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let mut flags = flags(cell, service);
-    if let Some(ObservedGrade { name, window: Some(window), .. }) =
-        worst_grade(cell, Some(&service.name))
-        && let Some(at) = flags.iter().position(|flag| flag.text.starts_with(name))
-    {
-        flags.insert(at + 1, Flag { text: format!("for {window}"), ink: Ink::Doubt });
-    }
-    flags
+fn flags_and_window(cell: &CellSummary, service: &ServiceSummary, accepts_loss: bool) -> Vec<Flag> {
+    let seen = worst_grade(cell, Some(&service.name));
+    let split_brain = seen.as_ref().and_then(|seen| split_brain_flag(seen, seen.name));
+    let window = seen.and_then(|seen| seen.window);
+    let window = window.map(|window| Flag { text: format!("for {window}"), ink: Ink::Doubt });
+    in_order(service_flags(cell, service, accepts_loss), [split_brain, window])
+}
+
+/// Puts a split brain between the flags for availability and those for data.
+fn in_order(service: [Option<Flag>; 6], split_brain: [Option<Flag>; 2]) -> Vec<Flag> {
+    let [availability @ .., lost, partial_writes] = service;
+    availability.into_iter().chain(split_brain).chain([lost, partial_writes]).flatten().collect()
 }
 
 fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
@@ -252,14 +275,20 @@ fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
     (0 < events).then(|| Flag { text: text(), ink })
 }
 
-fn service_flags(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6] {
+fn service_flags(
+    cell: &CellSummary,
+    service: &ServiceSummary,
+    accepts_loss: bool,
+) -> [Option<Flag>; 6] {
+    let (loss, loss_ink) =
+        if accepts_loss { ("loss within RPO", Ink::Faint) } else { ("data loss", Ink::Bad) };
     [
         cell.has_no_injection()
             .then(|| Flag { text: "no valid injection".to_owned(), ink: Ink::Doubt }),
         flag("not recovered", (service.censored, service.runs), Ink::Bad),
         flag("intermittent", (service.fitful, service.runs), Ink::Doubt),
         flag("partial outage", (service.partial, service.runs), Ink::Doubt),
-        flag("data loss", (service.lost.events, service.lost.of), Ink::Bad),
+        flag(loss, (service.lost.events, service.lost.of), loss_ink),
         flag("partial writes", (service.halved, service.runs), Ink::Bad),
     ]
 }

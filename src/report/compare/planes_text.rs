@@ -47,7 +47,7 @@ fn cell(summary: &Summary, all: &Assessment, row: &PlaneRow<'_>, disaster: &str)
         cells.find(|(one, _)| one.architecture == row.architecture && one.disaster == disaster);
     let Some((statistics, assessed)) = found else { return OverviewCell::default() };
     let mut cell = overview_cell(statistics, row.service, flags);
-    annotate::headline(&mut cell, all, assessed, row.service);
+    annotate::headline(&mut cell, statistics, all, assessed, row.service);
     cell
 }
 

@@ -1,5 +1,6 @@
 //! Builds the comparison tables, one per disaster and service, independently of output format.
 
+use hadr_campaign::assessment::{Assessment, CellAssessment};
 use hadr_campaign::summary::{
     CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
     Summary, graded,
@@ -7,6 +8,7 @@ use hadr_campaign::summary::{
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::ServiceRecord;
 
+use super::annotate;
 use crate::report::format::decimal::brief;
 use crate::report::format::paint::Ink;
 use crate::report::run::text::plural;
@@ -55,6 +57,12 @@ const COLUMNS: [(&str, &str); 9] = [
 
 /// Builds all tables of a comparison, in plan order.
 pub fn tables(summary: &Summary) -> Vec<Table> {
+    assessed_tables(summary, None)
+}
+
+/// Like [`tables`]. With an assessment, an RTO of zero is shown as below the probes' resolution,
+/// and a loss within the RPO target is not highlighted.
+pub(super) fn assessed_tables(summary: &Summary, assessment: Option<&Assessment>) -> Vec<Table> {
     let mut found: Vec<Table> = Vec::new();
     for cell in &summary.cells {
         for service in &cell.services {
@@ -66,7 +74,8 @@ pub fn tables(summary: &Summary) -> Vec<Table> {
                 found.push(Table { disaster, service, columns, rows: Vec::new() });
                 found.len() - 1
             });
-            let entries = Ok(entries(summary, cell, service));
+            let assessed = assessment.and_then(|all| annotate::find(all, cell));
+            let entries = Ok(entries(summary, cell, service, assessed));
             found[index].rows.push(Row { architecture: cell.architecture.clone(), entries });
         }
     }
@@ -100,25 +109,39 @@ impl Table {
     }
 }
 
-fn entries(summary: &Summary, cell: &CellSummary, service: &ServiceSummary) -> Vec<Entry> {
+fn entries(
+    summary: &Summary,
+    cell: &CellSummary,
+    service: &ServiceSummary,
+    assessed: Option<&CellAssessment>,
+) -> Vec<Entry> {
     let paired = summary.paired.iter().find(|pair| {
         (&pair.disaster, &pair.service, &pair.second)
             == (&cell.disaster, &service.name, &cell.architecture)
     });
+    let text = |rto| match (rto, assessed) {
+        (Rto::Lasted(SimDuration::ZERO), Some(assessed)) => {
+            annotate::below(assessed, &service.name)
+        }
+        _ => rto_text(rto),
+    };
+    let accepts_loss = assessed.is_some_and(|assessed| assessed.loss_within_target);
+    let loss = |entry: Entry| Entry { ink: entry.ink.filter(|_| !accepts_loss), ..entry };
+
     let rto = &service.rto;
     let max = Entry {
-        value: rto.max.map_or(NO_VALUE.into(), rto_text),
+        value: rto.max.map_or(NO_VALUE.into(), text),
         beneath: percent("≤", rto.beyond_max),
         ink: None,
     };
     vec![
-        quantile(rto.p50.as_ref()),
-        quantile(rto.p95.as_ref()),
-        quantile(rto.p99.as_ref()),
+        quantile(rto.p50.as_ref(), text),
+        quantile(rto.p95.as_ref(), text),
+        quantile(rto.p99.as_ref(), text),
         max,
         share(service.censored, service.runs, None),
-        share(service.lost.events, service.lost.of, Some(&service.lost)),
-        rpo(service),
+        loss(share(service.lost.events, service.lost.of, Some(&service.lost))),
+        loss(rpo(service)),
         split_brain(cell, &service.name),
         paired.map_or(plain(NO_VALUE), |pair| difference(&pair.rto)),
     ]
@@ -166,11 +189,11 @@ pub(crate) fn rto_text(rto: Rto) -> String {
     }
 }
 
-fn quantile(quantile: Option<&Quantile<Rto>>) -> Entry {
+fn quantile(quantile: Option<&Quantile<Rto>>, text: impl Fn(Rto) -> String) -> Entry {
     let Some(Quantile { at, lower, upper }) = quantile else { return plain(NO_VALUE) };
-    let (lower, upper) = (rto_text(*lower), rto_text(*upper));
+    let (lower, upper) = (text(*lower), text(*upper));
     let beneath = if lower == upper { lower } else { format!("{lower}…{upper}") };
-    Entry { value: rto_text(*at), beneath, ink: at.censored().then_some(Ink::Bad) }
+    Entry { value: text(*at), beneath, ink: at.censored().then_some(Ink::Bad) }
 }
 
 fn share(events: u64, of: u64, interval: Option<&Share>) -> Entry {

@@ -8,10 +8,10 @@ use hadr_runner::Record;
 
 use super::annual::years;
 use super::decision::decision;
-use super::overview::{NO_OUTAGE, Overview, OverviewCell, not_applicable, overviews};
+use super::overview::{NO_OUTAGE, Overview, OverviewCell, assessed_overviews, not_applicable};
 use super::risks::critical_risks;
-use super::table::{Entry, Row, Table, duration_text, tables};
-use super::{annotate, brief, conclusion, figures, impact, planes_text};
+use super::table::{Entry, Row, Table, assessed_tables, duration_text};
+use super::{brief, conclusion, figures, impact, planes_text};
 use crate::report::format::labels::display_label;
 use crate::report::format::paint::{Ink, Paint, bar};
 use crate::report::run::json::hex;
@@ -130,21 +130,15 @@ pub(crate) fn full(
     page.push_str(OVERVIEW_LEGEND);
     page.extend(assessment.map(|assessment| figures::level(&assessment.targets) + "\n"));
     page.push_str(&critical_risks(designs, paint));
-    for mut overview in overviews(headline) {
-        if let Some(assessment) = assessment {
-            annotate::overview(&mut overview, assessment);
-        }
+    for overview in assessed_overviews(headline, assessment) {
         write_overview(&mut page, overview, NO_OUTAGE, paint);
     }
     write_not_applicable(&mut page, summary);
-    let tables = tables(summary);
+    let tables = assessed_tables(summary, assessment);
     if details || tables.len().max(designs.len()) <= DEFAULT_TABLES_MAX {
         page.push_str(DETAILS_LEGEND);
         page.extend(assessment.map(|_| "In these tables, RTO is the time to full recovery.\n"));
-        for mut table in tables {
-            if let Some(assessment) = assessment {
-                annotate::table(&mut table, assessment);
-            }
+        for table in tables {
             write_table(&mut page, &table, paint);
             write_phases(&mut page, summary, &table, paint);
         }
