@@ -103,7 +103,17 @@ pub const IMPORTERS: &[Importer] = &joined!(|one| one.importers, hadr_import::IM
 
 const CONSEQUENCES: &[Rule] = &joined!(|one| one.consequences, (|_| None) as Rule);
 
+/// Their designs are labelled in every result, and never recommended.
+const HYPOTHETICAL: &[System] = &[
+    builtin::cache_journal::INTEGRATION.system,
+    builtin::pbft::INTEGRATION.system,
+    builtin::predictor::INTEGRATION.system,
+    builtin::stateless::INTEGRATION.system,
+    builtin::raft_zookeeper::INTEGRATION.system,
+];
+
 inventory::submit!(Rules(CONSEQUENCES));
+inventory::submit!(hadr_runner::internal::HypotheticalSystems(HYPOTHETICAL));
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
 inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[
     hadr_research::pbft::add_byzantine_layer,

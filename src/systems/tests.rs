@@ -7,7 +7,7 @@ use hadr_core::model::{Registry, ServiceSpec, System};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::{Scenario, Vocabulary};
 
-use super::{ALL, INTEGRATIONS, Integration, rows};
+use super::{ALL, HYPOTHETICAL, INTEGRATIONS, Integration, rows};
 use crate::load::read_scenario;
 
 fn services_of(system: &System) -> impl Iterator<Item = &'static ServiceSpec> {
@@ -110,4 +110,15 @@ fn recovery_knows_the_stores_of_every_service() {
     let audited = INTEGRATIONS.iter().filter(|system| system.audit.is_some());
     let holders = audited.flat_map(|system| system.shards).map(|shards| shards.role);
     assert_eq!(BTreeSet::from_iter(holders), SHARDED.into(), "{HINT}");
+}
+
+/// `hadr list` shows the description, and results use the list of systems.
+#[test]
+fn descriptions_agree_with_the_hypothetical_systems() {
+    for system in ALL {
+        let is_listed = HYPOTHETICAL.iter().any(|listed| listed.name == system.name);
+        for role in system.roles.iter().copied().flatten() {
+            assert_eq!(role.meaning.contains("hypothetical"), is_listed, "{}", role.name);
+        }
+    }
 }

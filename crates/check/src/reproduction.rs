@@ -4,7 +4,10 @@
 //! once with the recommended fix, which must remove the symptom.
 
 use hadr_core::engine::time::SimDuration;
+use hadr_hdfs::internal::{ZKFC_NEUTRAL, ZKFC_SHOULD_FENCE};
+use hadr_hdfs::namenode::tracepoints::{CAUGHT_UP_EVENT, IMAGE_EVENT, TRANSITION_EVENT};
 use hadr_runner::Record;
+use hadr_runner::internal::events_named;
 use hadr_runner::record::{Rto, ServiceRecord};
 
 /// A scenario that reproduces a finding.
@@ -546,13 +549,11 @@ fn two_leaders(record: &Record) -> (bool, String) {
 
 /// Measures the longest time from a ZKFC's disconnection to its next event.
 fn zkfc_disconnected(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let lines = &record.timeline;
-    let losses =
-        lines.iter().enumerate().filter(|(_, line)| line.what.starts_with("entered neutral mode"));
-    let spans = losses.filter_map(|(at, lost)| {
-        let mut later =
-            lines[at..].iter().filter(|line| lost.at < line.at && line.what != lost.what);
-        Some(later.find(|line| line.who == lost.who)?.at.since(lost.at))
+    let spans = events_named(record, ZKFC_NEUTRAL).filter_map(|lost| {
+        let later = &record.timeline[record.timeline.partition_point(|line| line.at <= lost.at)..];
+        let mut own = later.iter().filter(|line| line.who == lost.process);
+        // A repeat of the same event does not end the disconnection.
+        Some(own.find(|line| line.what != lost.message)?.at.since(lost.at))
     });
     let longest = spans.max().unwrap_or_default();
     (
@@ -586,23 +587,23 @@ fn dead_server_routed(record: &Record, threshold: SimDuration) -> (bool, String)
 
 /// From the beginning of the first fencing to the next promotion.
 fn fencing(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let begun = record.timeline.iter().find(|line| line.what.starts_with("started fencing"));
+    let begun = events_named(record, ZKFC_SHOULD_FENCE).next();
     let Some(begun) = begun else { return (false, "no fencing occurs".to_string()) };
-    let mut later = record.timeline.iter().filter(|line| begun.at <= line.at);
-    let ended = later.find(|line| line.what.starts_with("started transition to active"));
+    let mut transitions = events_named(record, TRANSITION_EVENT.event_name());
+    let ended = transitions.find(|event| begun.at <= event.at);
     let (end, suffix) =
-        ended.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
+        ended.map_or((record.ended_at, ", until the run ends"), |event| (event.at, ""));
     let duration = end.since(begun.at);
     (threshold <= duration, format!("fencing takes {} s{suffix}", seconds(duration)))
 }
 
 /// Measures from the first saved fsimage until the active NameNode has one.
 fn image_late(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let mut saved = record.timeline.iter().filter(|line| line.what.starts_with("saved an fsimage"));
+    let mut saved = events_named(record, IMAGE_EVENT.event_name());
     let Some(first) = saved.next() else { return (false, "no checkpoint is created".to_string()) };
-    let taken = saved.find(|line| record.active_at_end.contains(&line.who));
+    let taken = saved.find(|event| record.active_at_end.contains(&event.process));
     let (end, suffix) =
-        taken.map_or((record.ended_at, ", until the run ends"), |line| (line.at, ""));
+        taken.map_or((record.ended_at, ", until the run ends"), |event| (event.at, ""));
     let duration = end.since(first.at.min(end));
     (
         threshold <= duration,
@@ -621,11 +622,8 @@ fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
 
 /// The largest catch-up in the timeline, which covers the promotions of all nameservices.
 fn edits_replayed(record: &Record) -> u64 {
-    let counts = record.timeline.iter().filter_map(|line| {
-        let edits = line.what.strip_prefix("caught up on ")?;
-        edits.strip_suffix(" edits")?.parse().ok()
-    });
-    counts.max().unwrap_or(0)
+    let catch_ups = events_named(record, CAUGHT_UP_EVENT.event_name());
+    catch_ups.map(|event| event.fields[0]).max().unwrap_or(0)
 }
 
 fn pluralize(count: u64, one: &str, many: &str) -> String {

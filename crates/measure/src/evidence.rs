@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use serde::{Deserialize, Serialize};
 
 use crate::repair::Repairs;
@@ -25,4 +25,51 @@ pub struct Evidence {
     pub pending: Vec<String>,
     /// The `run.horizon` that would include all of `pending`.
     pub horizon_needed: Option<SimDuration>,
+    /// The data that existed before the run and was destroyed during it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub destroyed: Vec<DestroyedCount>,
+    /// Whether the faults came too early or too late to show their effect, or were only commands
+    /// that failed.
+    pub faults_misfired: Option<bool>,
+    #[serde(skip_serializing_if = "NamedEvents::is_empty")]
+    pub named_events: NamedEvents,
+}
+
+/// The stored form of the runner's `DestroyedData`, which documents the fields.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DestroyedCount {
+    pub store: String,
+    pub unit: String,
+    pub lost: u64,
+    pub total: u64,
+    pub is_estimate: bool,
+}
+
+/// The events that models added to the timeline, in time order.
+#[derive(Clone, Debug, Default, Eq, Serialize, Deserialize)]
+pub struct NamedEvents(pub Vec<NamedEvent>);
+
+impl NamedEvents {
+    const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// Always equal. The events repeat the timeline, and a caller that clears the timeline of a record
+/// must get the record of a run without one.
+impl PartialEq for NamedEvents {
+    fn eq(&self, _: &NamedEvents) -> bool {
+        true
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedEvent {
+    pub at: SimTime,
+    pub process: String,
+    /// For example `nn/caught-up`.
+    pub name: String,
+    pub fields: [u64; 4],
+    /// The message of its timeline line.
+    pub message: String,
 }

@@ -1,8 +1,11 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
+use hadr_core::engine::time::SimTime;
+use hadr_core::history::Position;
 use hadr_measure::evidence::Evidence;
 
 use crate::sometimes::Reached;
+use crate::{Oracle, Violation};
 
 /// The evidence that `reached` carries for its record.
 pub const fn carried(reached: &Reached) -> &Evidence {
@@ -11,4 +14,11 @@ pub const fn carried(reached: &Reached) -> &Evidence {
 
 pub const fn carried_mut(reached: &mut Reached) -> &mut Evidence {
     &mut reached.evidence
+}
+
+/// The log positions that a violation concerns, if `oracle` finds it in a run that ends at `end`.
+pub fn cited_positions(mut oracle: Oracle, end: SimTime, violation: &Violation) -> Vec<Position> {
+    oracle.checkers.finish(end, &mut oracle.findings);
+    let mut all = oracle.findings.violations.iter().zip(oracle.findings.cited);
+    all.find(|(found, _)| *found == violation).map(|(_, cited)| cited).unwrap_or_default()
 }

@@ -129,17 +129,31 @@ pub struct Findings {
     notations: Arc<[Notation]>,
     counts: OrdMap<&'static str, usize>,
     violations: Vec<Violation>,
+    /// The log positions that each of `violations` concerns.
+    cited: Vec<Vec<Position>>,
     gaps: Vec<Gap>,
 }
 
 impl Findings {
     /// Records a violation unless the property has reached `VIOLATIONS_MAX`.
     fn report(&mut self, at: SimTime, property: &'static str, evidence: Evidence) {
+        self.report_citing(at, property, evidence, &[]);
+    }
+
+    /// Like [`Self::report`], for a violation that concerns the log entries at `cited`.
+    fn report_citing(
+        &mut self,
+        at: SimTime,
+        property: &'static str,
+        evidence: Evidence,
+        cited: &[Position],
+    ) {
         let count = self.counts.entry(property).or_insert(0);
         *count += 1;
         if *count <= VIOLATIONS_MAX {
             let Evidence { claim, events } = evidence;
             self.violations.push(Violation { property, at, claim, evidence: events });
+            self.cited.push(cited.to_vec());
         }
     }
 
@@ -151,9 +165,20 @@ impl Findings {
         earlier: EventId,
         claim: String,
     ) {
+        self.report_conflict_citing(property, entry, earlier, claim, &[]);
+    }
+
+    fn report_conflict_citing(
+        &mut self,
+        property: &Property,
+        entry: &Stamped,
+        earlier: EventId,
+        claim: String,
+        cited: &[Position],
+    ) {
         let mut events = vec![earlier, entry.event];
         events.dedup();
-        self.report(entry.at, property.name, Evidence { claim, events });
+        self.report_citing(entry.at, property.name, Evidence { claim, events }, cited);
     }
 
     /// Reports a missed liveness deadline.

@@ -67,7 +67,7 @@ impl Checker for Converges {
                 content.0,
                 existing.content.0
             );
-            findings.report_conflict(&PROPERTY, entry, existing.event, claim);
+            findings.report_conflict_citing(&PROPERTY, entry, existing.event, claim, &[position]);
         }
         if POSITIONS_MAX < states.len() {
             states.pop_first();

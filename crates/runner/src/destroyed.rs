@@ -1,15 +1,13 @@
-//! Stores the loss of pre-existing data in a [`Record`], and reads it back.
+//! The loss of pre-existing data in a [`Record`].
 //!
-//! The released `Record` cannot gain a field, so each loss is a violation whose message has a fixed
-//! form. Shards and checkpoints contain that form.
+//! Each loss is a violation, and its counts are in the record's evidence.
 
 use std::fmt;
 
-use super::record::{Record, ServiceRecord};
+use hadr_measure::evidence::DestroyedCount;
 
-const ESTIMATE: &str = "about ";
-const VERB: &str = " lost ";
-const SUFFIX: &str = " that existed before the run";
+use super::record::{Record, ServiceRecord};
+use super::released_text;
 
 /// Data that existed before the run and has no copy left on any disk, in any backup or at any site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,25 +29,25 @@ impl DestroyedData {
     /// The property that such a loss violates.
     pub const PROPERTY: &str = "audit/existing-data-survives";
 
-    fn parse(message: &str) -> Option<DestroyedData> {
-        let (store, amount) = message.rsplit_once(SUFFIX)?.0.rsplit_once(VERB)?;
-        let (lost, rest) = amount.trim_start_matches(ESTIMATE).split_once(" of ")?;
-        let (total, unit) = rest.split_once(' ')?;
-        Some(DestroyedData {
-            store: store.to_string(),
-            unit: unit.to_string(),
-            lost: lost.parse().ok()?,
-            total: total.parse().ok()?,
-            is_estimate: amount.starts_with(ESTIMATE),
-        })
+    pub(crate) fn to_count(&self) -> DestroyedCount {
+        let DestroyedData { store, unit, lost, total, is_estimate } = self.clone();
+        DestroyedCount { store, unit, lost, total, is_estimate }
+    }
+
+    fn from_count(count: &DestroyedCount) -> DestroyedData {
+        let DestroyedCount { store, unit, lost, total, is_estimate } = count.clone();
+        DestroyedData { store, unit, lost, total, is_estimate }
     }
 }
 
 impl fmt::Display for DestroyedData {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let DestroyedData { store, unit, lost, total, is_estimate } = self;
-        let about = if *is_estimate { ESTIMATE } else { "" };
-        write!(formatter, "{store}{VERB}{about}{lost} of {total} {unit}{SUFFIX}")?;
+        let about = if *is_estimate { "about " } else { "" };
+        write!(
+            formatter,
+            "{store} lost {about}{lost} of {total} {unit} that existed before the run"
+        )?;
         if lost < total {
             // Three significant digits, however small the share is.
             let scaled =
@@ -66,7 +64,12 @@ impl Record {
     /// Returns the data that existed before the run and was destroyed during it.
     pub fn destroyed_data(&self) -> Vec<DestroyedData> {
         let own = self.violations.iter().filter(|found| found.property == DestroyedData::PROPERTY);
-        own.filter_map(|violation| DestroyedData::parse(&violation.claim)).collect()
+        let counts = &self.evidence().destroyed;
+        if counts.is_empty() {
+            return own.filter_map(|found| released_text::destroyed_data(&found.claim)).collect();
+        }
+        // A caller may have removed the violations, to accept the loss.
+        own.zip(counts).map(|(_, count)| DestroyedData::from_count(count)).collect()
     }
 
     /// Whether a service of this run lost acknowledged writes or data that existed before the run.
@@ -81,5 +84,30 @@ impl Record {
             |service: &ServiceRecord| service.measure.loss.is_some_and(|loss| loss.rpo_at_least);
         self.violations.iter().any(|found| found.property == DestroyedData::PROPERTY)
             && (reaches_back(service) || !self.services.iter().any(reaches_back))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::Violation;
+    use crate::sample;
+
+    #[test]
+    fn counts_do_not_depend_on_the_message() {
+        let (store, unit) = ("hdfs/ns1".to_owned(), "blocks".to_owned());
+        let data = DestroyedData { store, unit, lost: 2, total: 90, is_estimate: true };
+        let mut record = sample::record();
+        record.violations = vec![Violation {
+            property: DestroyedData::PROPERTY,
+            at: record.ended_at,
+            claim: "any wording".to_owned(),
+            evidence: Vec::new(),
+        }];
+        record.evidence_mut().destroyed.push(data.to_count());
+        assert_eq!(record.destroyed_data(), [data]);
+
+        record.violations.clear();
+        assert_eq!(record.destroyed_data(), []);
     }
 }

@@ -64,3 +64,62 @@ impl Record {
         unobserved.or(recurring).or_else(|| self.evidence().pending.first().cloned())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use hadr_core::engine::time::{SimDuration, SimTime};
+    use hadr_measure::evidence::{DestroyedCount, NamedEvent};
+    use serde_json::Value;
+
+    use super::*;
+    use crate::sample;
+
+    fn with_evidence() -> Record {
+        let mut record = sample::record();
+        let service = &record.services[0];
+        let level = (service.name.clone(), record.service_level(service));
+        let evidence = record.evidence_mut();
+        evidence.services.extend([level]);
+        evidence.read_resources = Some(["hdfs/ns1".to_owned()].into());
+        evidence.pending.push("a ticket expires".to_owned());
+        evidence.horizon_needed = Some(SimDuration::from_secs(9));
+        evidence.faults_misfired = Some(true);
+        evidence.destroyed.push(DestroyedCount {
+            store: "kudu".to_owned(),
+            unit: "tablets".to_owned(),
+            lost: 1,
+            total: 3,
+            is_estimate: false,
+        });
+        evidence.named_events.0.push(NamedEvent {
+            at: SimTime::START,
+            process: "nn1".to_owned(),
+            name: "nn/caught-up".to_owned(),
+            fields: [u64::MAX, 0, 0, 0],
+            message: "caught up".to_owned(),
+        });
+        record
+    }
+
+    #[test]
+    fn evidence_survives_storage() {
+        let record = with_evidence();
+        let text = serde_json::to_string(&record.clone().without_coverage()).unwrap();
+        let stored: Record = serde_json::from_str(&text).unwrap();
+        assert_eq!(stored, record);
+        assert_eq!(stored.evidence().named_events.0, record.evidence().named_events.0);
+    }
+
+    #[test]
+    fn record_of_an_earlier_release_has_no_evidence() {
+        let mut stored = serde_json::to_value(with_evidence()).unwrap();
+        assert!(stored.as_object_mut().unwrap().remove("evidence").is_some());
+        let record: Record = serde_json::from_str(&Value::to_string(&stored)).unwrap();
+        assert_eq!(*record.evidence(), Evidence::default());
+    }
+
+    #[test]
+    fn named_events_are_dropped_with_the_timeline() {
+        assert_eq!(with_evidence().without_timeline().evidence().named_events.0, []);
+    }
+}

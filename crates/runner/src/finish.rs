@@ -13,14 +13,23 @@ use hadr_oracle::Gap;
 use super::critical_path::PathAnalyser;
 use super::objectives::Objectives;
 use super::record::{
-    COMMAND_FAILED, CUT_SHORT, ExitRecord, FailoverRecord, FaultRecord, MessageCountRow,
-    NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE,
+    ExitRecord, FailoverRecord, FaultRecord, MessageCountRow, Phase, Record, ResourceRecord,
+    ServiceRecord,
 };
 use super::session::Session;
 use super::trace::{KindCounts, Step, Trace};
 
 /// A Poisson gap exceeds this multiple of its mean with a probability of about 2 in a billion.
 const MEAN_GAPS_MAX: u64 = 20;
+
+/// Reported if the horizon is less than `stability` after a fault.
+const CUT_SHORT: &str = "the run ended too soon after the last fault; increase run.horizon";
+/// Follows the name of a service whose worst outage is its own startup.
+const NOT_YET_UP: &str = "was not available before the fault; increase run.warm_up";
+/// Reported if the plan has only commands, and they failed with no client impact.
+const COMMAND_FAILED: &str = "the operator command failed, so its impact was not measured";
+/// Skip reason of a fault that was due after the horizon.
+const TOO_LATE: &str = "it was scheduled after the end of the run";
 
 /// A finished run with its optional history and trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,6 +120,7 @@ impl Session {
             && record.had_no_impact()
         {
             record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
+            record.evidence_mut().faults_misfired = Some(true);
         }
         for service in &mut record.services {
             let (phases, gaps) = by_service.remove(&service.name).unwrap_or_default();
@@ -146,7 +156,7 @@ impl Session {
                 Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") },
             );
         }
-        let faults = self.fault_records(end, &mut gaps);
+        let (faults, mut misfired) = self.fault_records(end, &mut gaps);
         // A fault near the horizon may cause an outage that has not started yet, so the run must
         // not pass.
         let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
@@ -156,6 +166,7 @@ impl Session {
             && !before.services.iter().any(|service| service.rto.censored())
         {
             gaps.push(Gap::Unseen { what: CUT_SHORT.to_string() });
+            misfired = true;
         }
         let failovers = before.failovers.iter().map(|found| FailoverRecord {
             resource: self.names.resources[found.resource.0 as usize].clone(),
@@ -208,6 +219,7 @@ impl Session {
             let began_late = first_fault.is_some_and(|fault| self.began_late(at, fault));
             if was_cold && onset < first_fault || !was_warm && began_late {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
+                misfired = true;
             } else if was_cold && first_fault.is_none() && measure.acked == 0 {
                 gaps.push(never_served(service));
             }
@@ -235,7 +247,7 @@ impl Session {
             .collect();
         // The sort is stable, so ties stay ordered by process pair.
         message_counts.sort_by_key(|row| std::cmp::Reverse(row.count));
-        Record {
+        let mut record = Record {
             scenario: self.scenario.name.clone(),
             seed: self.seed,
             lineage: self.lineage.texts(),
@@ -255,11 +267,15 @@ impl Session {
             gaps,
             // Set by the caller, which knows the scenario's path.
             reproduce: String::new(),
-            timeline: self.timeline.clone().into_lines(),
+            timeline: self.timeline.lines().to_vec(),
             led_to: Vec::new(), // Set from the trace.
             census: message_counts,
             reached: self.sometimes.reached.clone(),
-        }
+        };
+        let evidence = record.evidence_mut();
+        evidence.faults_misfired = Some(misfired);
+        evidence.named_events = self.timeline.named_events(end);
+        record
     }
 
     /// Whether the first request came after the fault and later than the load's rate explains.
@@ -281,8 +297,10 @@ impl Session {
             })
     }
 
-    fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {
+    /// Also returns whether a fault was due after the end of the run.
+    fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> (Vec<FaultRecord>, bool) {
         let mut records = Vec::new();
+        let mut any_too_late = false;
         for (injection, fault) in self.injector.outcomes().into_iter().zip(self.injector.faults()) {
             let kind = fault.kind.name().to_string();
             let mut skipped = |reason: &str| {
@@ -301,7 +319,10 @@ impl Session {
             };
             let record = match injection.fate {
                 // Injected during the audit, when there was no load.
-                InjectionOutcome::Struck { at, .. } if end < at => skipped(TOO_LATE),
+                InjectionOutcome::Struck { at, .. } if end < at => {
+                    any_too_late = true;
+                    skipped(TOO_LATE)
+                }
                 InjectionOutcome::Struck { at, until, .. }
                     if until == Some(at) && is_overdue(at) =>
                 {
@@ -310,6 +331,7 @@ impl Session {
                 InjectionOutcome::NeverStruck(SkipReason::NoTrigger)
                     if fault.when == When::at(fault.when.after) =>
                 {
+                    any_too_late = true;
                     skipped(TOO_LATE)
                 }
                 InjectionOutcome::Struck { at, processes, hosts, until } => {
@@ -323,7 +345,7 @@ impl Session {
             };
             records.push(record);
         }
-        records
+        (records, any_too_late)
     }
 }
 

@@ -1,7 +1,9 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
-use hadr_measure::evidence::Evidence;
+use hadr_core::history::EventName;
+use hadr_measure::evidence::{Evidence, NamedEvent};
 
+pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::Record;
 
 /// The results of a run for which the released types have no field.
@@ -11,4 +13,10 @@ pub const fn evidence(record: &Record) -> &Evidence {
 
 pub const fn evidence_mut(record: &mut Record) -> &mut Evidence {
     record.evidence_mut()
+}
+
+/// The occurrences of a model's event, in time order. Empty unless the run has a full timeline.
+pub fn events_named(record: &Record, name: EventName) -> impl Iterator<Item = &NamedEvent> {
+    let events = record.evidence().named_events.0.iter();
+    events.filter(move |event| EventName::named(&event.name) == name)
 }

@@ -29,6 +29,7 @@ mod outage_lines;
 pub mod pending;
 pub mod piped;
 pub mod record;
+mod released_text;
 #[doc(hidden)]
 pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]

@@ -9,6 +9,7 @@ pub use hadr_oracle::{Gap, Verdict, Violation};
 
 pub use super::destroyed::DestroyedData;
 pub use super::event_times::NTH_MAX;
+use super::released_text;
 
 /// A finished run.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -61,25 +62,6 @@ pub struct Record {
     pub reached: Reached,
 }
 
-/// Reported if the horizon is less than `stability` after a fault.
-pub(super) const CUT_SHORT: &str =
-    "the run ended too soon after the last fault; increase run.horizon";
-/// Follows the name of a service whose worst outage is its own startup.
-pub(super) const NOT_YET_UP: &str = "was not available before the fault; increase run.warm_up";
-/// Reported if the plan has only commands, and they failed with no client impact.
-pub(super) const COMMAND_FAILED: &str =
-    "the operator command failed, so its impact was not measured";
-/// Skip reason of a fault that was due after the horizon.
-pub(super) const TOO_LATE: &str = "it was scheduled after the end of the run";
-
-/// The same four messages as version 0.1.0 wrote them. Stored runs and shards contain these.
-mod v0_1 {
-    pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
-    pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
-    pub(super) const COMMAND_FAILED: &str = "what the operator's command costs: it has failed";
-    pub(super) const TOO_LATE: &str = "it came after the run's end";
-}
-
 impl Record {
     /// Describes runs for which [`Self::faults_were_ineffective`] is true.
     pub const INEFFECTIVE_FAULTS: &str =
@@ -90,17 +72,8 @@ impl Record {
     ///
     /// Commands and supervisors may be mere setup, so they count only if there are no other faults.
     pub fn faults_were_ineffective(&self) -> bool {
-        let is_untimely = |gap: &Gap| match gap {
-            Gap::Unseen { what } => {
-                [CUT_SHORT, COMMAND_FAILED, v0_1::CUT_SHORT, v0_1::COMMAND_FAILED]
-                    .contains(&&**what)
-                    || what.ends_with(v0_1::NOT_YET_UP)
-                    || what.ends_with(NOT_YET_UP)
-            }
-            Gap::FaultNeverStruck { why, .. } => why == TOO_LATE || why == v0_1::TOO_LATE,
-            Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
-        };
-        if self.gaps.iter().any(is_untimely) {
+        let by_message = || self.gaps.iter().any(released_text::is_misfire);
+        if self.evidence().faults_misfired.unwrap_or_else(by_message) {
             return true;
         }
         let disruptive: Vec<_> = self.faults.iter().filter(|fault| fault.is_disruptive()).collect();
@@ -270,24 +243,9 @@ impl Record {
     }
 
     /// Drops the timelines and message counts, which campaigns do not keep.
-    pub fn without_timeline(self) -> Record {
+    pub fn without_timeline(mut self) -> Record {
+        self.evidence_mut().named_events.0 = Vec::new();
         let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
         Record { timeline, led_to, census, ..self }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::sample;
-
-    #[test]
-    fn recognizes_mistimed_faults_in_records_of_version_0_1() {
-        let with = |gaps| Record { gaps, ..sample::record() }.faults_were_ineffective();
-        assert!(!with(vec![]));
-        for what in [v0_1::CUT_SHORT, v0_1::COMMAND_FAILED, &format!("hdfs {}", v0_1::NOT_YET_UP)] {
-            assert!(with(vec![Gap::Unseen { what: what.to_owned() }]), "{what}");
-        }
-        assert!(with(vec![Gap::FaultNeverStruck { index: 0, why: v0_1::TOO_LATE.to_owned() }]));
     }
 }

@@ -10,6 +10,7 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, HistoryEvent, Role};
 use hadr_core::model::{EventSpec, Names, Registry};
+use hadr_measure::evidence::{NamedEvent, NamedEvents};
 
 use super::event_text::EventFormatter;
 use super::record::{TimelineLine, Weight};
@@ -22,12 +23,14 @@ pub(super) struct Timeline {
     enabled: bool,
     specs: Arc<OrdMap<EventName, EventSpec>>,
     lines: Vec<TimelineLine>,
+    /// The history events that have a line, with its index.
+    sources: Vec<(usize, HistoryEvent)>,
 }
 
 impl Timeline {
     pub(super) fn new(enabled: bool, registry: &Registry) -> Timeline {
         let specs = registry.events().map(|spec| (spec.event_name(), *spec)).collect();
-        Timeline { enabled, specs: Arc::new(specs), lines: Vec::new() }
+        Timeline { enabled, specs: Arc::new(specs), lines: Vec::new(), sources: Vec::new() }
     }
 
     fn line(&mut self, at: (SimTime, EventId), who: &str, what: String, weight: Weight) {
@@ -131,10 +134,33 @@ impl Timeline {
             | HistoryEvent::Healed => return,
         };
         let (who, what) = self.describe(entry.by, history_event, context);
+        let index = self.lines.len();
         self.line((entry.at, entry.event), &who, what, weight);
+        if index < self.lines.len() {
+            self.sources.push((index, *history_event));
+        }
     }
 
-    pub(super) fn into_lines(self) -> Vec<TimelineLine> {
-        self.lines
+    pub(super) fn lines(&self) -> &[TimelineLine] {
+        &self.lines
+    }
+
+    /// The history event from which a line of this timeline was made.
+    pub(super) fn source_of(&self, line: &TimelineLine) -> Option<HistoryEvent> {
+        let source = self.sources.iter().find(|(index, _)| self.lines[*index] == *line);
+        source.map(|(_, event)| *event)
+    }
+
+    /// The events that models recorded until `end`.
+    pub(super) fn named_events(&self, end: SimTime) -> NamedEvents {
+        let named = self.sources.iter().filter_map(|(index, event)| {
+            let HistoryEvent::Noted { name, fields } = *event else { return None };
+            let TimelineLine { at, who, what, .. } = &self.lines[*index];
+            let name = self.specs.get(&name)?.name.to_owned();
+            Some(NamedEvent { at: *at, process: who.clone(), name, fields, message: what.clone() })
+        });
+        let mut events = Vec::from_iter(named.filter(|event| event.at <= end));
+        events.sort_by_key(|event| event.at);
+        NamedEvents(events)
     }
 }

@@ -61,7 +61,7 @@ pub(crate) const AUDIT_ENDED: EventSpec = detail(
 pub(crate) const RAN_TWICE: EventSpec =
     detail("yarn/ran-twice", "{0} jobs committed their output twice");
 pub(crate) const WORK_REDONE: EventSpec = detail("yarn/work-redone", "{0} tasks had to run again");
-pub(crate) const TOTALS: EventSpec =
+pub const TOTALS: EventSpec =
     detail("yarn/job-totals", "jobs: {0} lost, {1} run twice; work redone: {2} tasks ({3s} s)");
 pub(crate) const COMMAND_DONE: EventSpec = headline(
     "rmadmin/done",

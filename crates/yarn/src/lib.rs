@@ -9,6 +9,7 @@ mod commands;
 mod curator;
 mod election;
 mod events;
+pub mod internal;
 mod job_log;
 mod keys;
 mod nodemanager;

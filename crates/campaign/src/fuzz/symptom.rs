@@ -1,5 +1,7 @@
 //! Reduces a violation's message to the part that is the same in every run.
 
+use hadr_oracle::process::restarts;
+use hadr_oracle::role::outlives;
 use hadr_oracle::{AFTER_HEALING, Violation};
 use hadr_runner::{CheckedRun, Session};
 
@@ -39,9 +41,10 @@ pub(super) fn symptom(violation: &Violation, run: &CheckedRun, design: &Session)
         // Which two copies are compared first is a matter of timing.
         return format!("the state of {} replicas differs", subject.role);
     }
+    let is_exit = [restarts::PROPERTY.name, outlives::PROPERTY.name].contains(&violation.property);
     let process = design.world().process_named(&subject.name);
     match process.and_then(|process| run.behaviour.exit_reason(process)) {
-        Some(reason) if symptom.contains(" exited ") => format!("{symptom}: {reason}"),
+        Some(reason) if is_exit => format!("{symptom}: {reason}"),
         Some(_) | None => symptom,
     }
 }

@@ -45,7 +45,7 @@ impl Checker for AppliedSurvives {
                     content.0,
                     existing.0
                 );
-                findings.report_conflict(&PROPERTY, entry, event, claim);
+                findings.report_conflict_citing(&PROPERTY, entry, event, claim, &[position]);
             }
             Ok(_) => {}
             Err(Evicted) => findings.report_inconclusive(PROPERTY.name),

@@ -126,7 +126,7 @@ impl CommittedSurvives {
             findings.term(resource, existing.term)
         );
         let events = vec![existing.event, entry.event];
-        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
+        findings.report_citing(entry.at, PROPERTY.name, Evidence { claim, events }, &[position]);
     }
 
     fn on_truncated(
@@ -150,7 +150,8 @@ impl CommittedSurvives {
             findings.position(resource, last)
         );
         let events = vec![event, entry.event];
-        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
+        let cited = [keep, last];
+        findings.report_citing(entry.at, PROPERTY.name, Evidence { claim, events }, &cited);
     }
 }
 

@@ -118,7 +118,8 @@ impl Resource {
                  {from}",
                 findings.position(resource, position)
             );
-            findings.report_conflict(&PROPERTY, entry, leader.event, claim);
+            let cited = [position, leader.from];
+            findings.report_conflict_citing(&PROPERTY, entry, leader.event, claim, &cited);
         }
     }
 
@@ -139,7 +140,8 @@ impl Resource {
                     findings.position(resource, position),
                     findings.position(resource, before.position)
                 );
-                findings.report_conflict(&PROPERTY, entry, before.event, claim);
+                let cited = [position, before.position];
+                findings.report_conflict_citing(&PROPERTY, entry, before.event, claim, &cited);
             }
         } else if let Some((missed, event)) = self.acked.first_between(before.position, position) {
             let process = findings.process(entry.by);
@@ -148,7 +150,8 @@ impl Resource {
                 findings.position(resource, position),
                 findings.position(resource, missed)
             );
-            findings.report_conflict(&PROPERTY, entry, event, claim);
+            let cited = [position, missed];
+            findings.report_conflict_citing(&PROPERTY, entry, event, claim, &cited);
         }
     }
 
@@ -171,7 +174,8 @@ impl Resource {
                 findings.position(resource, reached.position),
                 findings.position(resource, last)
             );
-            findings.report_conflict(&PROPERTY, entry, event, claim);
+            let cited = [reached.position, last];
+            findings.report_conflict_citing(&PROPERTY, entry, event, claim, &cited);
         }
         let (from, event) = (reached.position, entry.event);
         self.leader = Some(Leader { process: entry.by, term, from, event, has_truncated: false });

@@ -41,7 +41,8 @@ impl Checker for ConfirmedIsDurable {
                     findings.position(resource, stored.1),
                     findings.term(resource, stored.0)
                 );
-                findings.report_conflict(&PROPERTY, entry, stored.2, claim);
+                let cited = [position, stored.1];
+                findings.report_conflict_citing(&PROPERTY, entry, stored.2, claim, &cited);
             }
         }
     }

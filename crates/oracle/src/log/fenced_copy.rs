@@ -42,7 +42,7 @@ impl Checker for FencedCopy {
             findings.term(resource, newest.0)
         );
         let events = vec![newest.1, entry.event];
-        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
+        findings.report_citing(entry.at, PROPERTY.name, Evidence { claim, events }, &[position]);
     }
 }
 

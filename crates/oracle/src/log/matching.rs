@@ -68,7 +68,12 @@ impl Checker for LogMatching {
                 existing.0
             );
             let events = vec![event, entry.event];
-            findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
+            findings.report_citing(
+                entry.at,
+                PROPERTY.name,
+                Evidence { claim, events },
+                &[position],
+            );
         }
     }
 }

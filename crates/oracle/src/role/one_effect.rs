@@ -44,7 +44,7 @@ impl Checker for OneEffect {
                 findings.position(resource, position),
                 findings.resource(resource)
             );
-            findings.report_conflict(&PROPERTY, entry, event, claim);
+            findings.report_conflict_citing(&PROPERTY, entry, event, claim, &[position]);
         }
     }
 }

@@ -65,7 +65,13 @@ impl Checker for AtMostOnce {
                     findings.position(first.resource, second.position)
                 );
                 let events = vec![first.event, second.event];
-                findings.report(second.at, PROPERTY.name, Evidence { claim, events });
+                let cited = [first.position, second.position];
+                findings.report_citing(
+                    second.at,
+                    PROPERTY.name,
+                    Evidence { claim, events },
+                    &cited,
+                );
             }
         }
     }

@@ -103,7 +103,12 @@ impl Checker for ConsistentReads {
             );
             let written = last.last().map_or(response.event, |last| last.event);
             let events = vec![written.min(response.event), written.max(response.event)];
-            findings.report(response.at, PROPERTY.name, Evidence { claim, events });
+            findings.report_citing(
+                response.at,
+                PROPERTY.name,
+                Evidence { claim, events },
+                &[response.position],
+            );
         }
     }
 }

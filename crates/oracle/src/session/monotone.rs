@@ -40,7 +40,8 @@ impl Checker for Monotone {
                 Notation::response_position(position),
                 Notation::response_position(before)
             );
-            findings.report_conflict(&PROPERTY, entry, event, claim);
+            let cited = [position, before];
+            findings.report_conflict_citing(&PROPERTY, entry, event, claim, &cited);
         }
     }
 }

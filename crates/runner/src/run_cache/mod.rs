@@ -138,6 +138,7 @@ impl CampaignRuns<'_> {
     pub fn simulate(&self, cell: usize, seed: u64) -> Record {
         let mut record = self.warm_ups.run(cell, seed);
         let mut timeline = std::mem::take(&mut record.timeline);
+        record.evidence_mut().named_events.0 = Vec::new();
         timeline.retain(|line| self.timelines && line.weight != Weight::Detail);
         timeline.shrink_to_fit();
         if self.timelines {

@@ -7,14 +7,15 @@ use std::ops::Range;
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::encoded_event::Stamped;
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::trigger::DISK_WRITE;
 use hadr_core::history::{HistoryEvent, Position, ResourceName};
 use hadr_faults::Trigger;
 use hadr_oracle::Violation;
+use hadr_oracle::internal::cited_positions;
 
 use super::KindCounts;
-use super::request_errors::error_in;
+use super::request_errors::ErrorLine;
 use super::window::EventWindow;
 use crate::record::{Record, TimelineLine, Weight};
 use crate::session::Session;
@@ -65,15 +66,15 @@ impl Session {
         let decode = &|event| self.step(event);
         let window = &EventWindow { lanes: &self.lanes(), events, decode, discarded };
         let mut errors = self.error_lines(window);
-        errors.retain(|line| line.at <= record.ended_at);
+        errors.retain(|error| error.line.at <= record.ended_at);
         if let Some(violation) = record.violations.first() {
             let since = record.first_fault_at();
             let mut lines = self.causal_past(window, record, violation);
             let is_relevant =
                 |line: &&TimelineLine| since <= Some(line.at) && line.at <= violation.at;
-            let errors = errors.iter().filter(is_relevant);
-            lines.extend(errors.map(|line| (line.clone(), Some(Relevance::Error))));
-            for (line, relevance) in self.history_lines(violation) {
+            let relevant = errors.iter().map(|error| &error.line).filter(is_relevant);
+            lines.extend(relevant.map(|line| (line.clone(), Some(Relevance::Error))));
+            for (line, relevance) in self.history_lines(violation, record.ended_at) {
                 if relevance == Some(Relevance::Recovery) && Some(line.at) < since {
                     continue;
                 }
@@ -81,10 +82,10 @@ impl Session {
                 lines.push((line, relevance));
             }
             lines.sort_by_key(|(line, _)| (line.at, line.event));
-            record.led_to = select(lines);
+            record.led_to = select(lines, &errors);
         }
         if self.watch.story {
-            record.timeline.extend(errors);
+            record.timeline.extend(errors.into_iter().map(|error| error.line));
             record.timeline.sort_by_key(|line| line.at);
         }
     }
@@ -125,8 +126,9 @@ impl Session {
             let interrupted = lines.iter_mut().rfind(|(line, relevance)| {
                 relevance.is_none()
                     && (line.at..=line.at + INTERRUPTED_WITHIN).contains(&at)
-                    && !line.what.starts_with("no longer ")
                     && lanes.iter().any(|lane| window.lanes[*lane].name == line.who)
+                    // Losing a role is the fault's effect, not a step that it interrupts.
+                    && !matches!(self.timeline.source_of(line), Some(HistoryEvent::RoleLost { .. }))
             });
             if let Some((_, relevance)) = interrupted {
                 *relevance = Some(Relevance::Interrupted);
@@ -165,8 +167,8 @@ impl Session {
     }
 
     /// The evidence, the history of the log entries that it names, and its processes' recoveries.
-    fn history_lines(&self, violation: &Violation) -> Vec<Candidate> {
-        let positions = positions_in(&violation.claim);
+    fn history_lines(&self, violation: &Violation, end: SimTime) -> Vec<Candidate> {
+        let positions = cited_positions(self.oracle.clone(), end, violation);
         let mut evidence = Vec::from_iter(self.evidence(violation));
         if evidence.iter().any(|(_, event)| *event == HistoryEvent::Healed) {
             // The runner records this between events, so the entries beside it are unrelated.
@@ -250,19 +252,11 @@ const fn entry_of(event: &HistoryEvent) -> Option<(ResourceName, Position)> {
     }
 }
 
-/// The log positions in a violation's message.
-fn positions_in(message: &str) -> Vec<Position> {
-    let words = Vec::from_iter(message.split(|c: char| !c.is_ascii_alphanumeric()));
-    let named = words.windows(2).filter(|pair| ["zxid", "txid", "position"].contains(&pair[0]));
-    let number = |pair: &[&str]| match pair[1].strip_prefix("0x") {
-        Some(digits) => u64::from_str_radix(digits, 16).ok(),
-        None => pair[1].parse().ok(),
-    };
-    named.filter_map(number).map(Position).collect()
-}
-
 /// Merges repeated lines, and keeps the first and last few of each kind as decisive.
-fn select(candidates: Vec<Candidate>) -> Vec<TimelineLine> {
+fn select(candidates: Vec<Candidate>, errors: &[ErrorLine]) -> Vec<TimelineLine> {
+    let errors = OrdMap::from_iter(
+        errors.iter().map(|ErrorLine { line, error }| ((line.event, line.what.as_str()), error)),
+    );
     let mut lines: Vec<TimelineLine> = Vec::new();
     let mut kinds: OrdMap<Relevance, Vec<usize>> = OrdMap::new();
     let mut repeats: OrdMap<String, (usize, u32)> = OrdMap::new();
@@ -271,8 +265,8 @@ fn select(candidates: Vec<Candidate>) -> Vec<TimelineLine> {
             Relevance::Milestone | Relevance::Error | Relevance::Recovery | Relevance::Loop,
         ) = relevance
         {
-            let key =
-                error_in(&line).map_or_else(|| format!("{} {}", line.who, line.what), String::from);
+            let error = errors.get(&(line.event, line.what.as_str())).copied().cloned();
+            let key = error.unwrap_or_else(|| format!("{} {}", line.who, line.what));
             let (_, count) = repeats.entry(key).or_insert((lines.len(), 0));
             *count += 1;
             if 1 < *count {

@@ -11,16 +11,17 @@ use super::{Request, RequestResult, Trace};
 use crate::record::{Record, TimelineLine, Weight};
 use crate::session::Session;
 
-/// Separates the service from the error in the line of a failed request.
+/// Separates the service from the error in the line of a failed request. The released
+/// [`Trace::error_of`] has only that line to read.
 const FAILED: &str = " request failed: ";
-/// Starts the line of any other error, such as an attempt that is retried.
-const ERROR: &str = "error: ";
 /// How far to follow a response back to the server's own error. Allows for a load balancer.
 const HOPS_MAX: usize = 4;
 
-/// The error that a timeline line reports, if any.
-pub(super) fn error_in(line: &TimelineLine) -> Option<&str> {
-    line.what.strip_prefix(ERROR).or_else(|| Some(line.what.split_once(FAILED)?.1))
+/// A timeline line that reports an error.
+pub(super) struct ErrorLine {
+    pub(super) line: TimelineLine,
+    /// The error alone, without the request that it failed.
+    pub(super) error: String,
 }
 
 impl Trace {
@@ -57,7 +58,7 @@ impl EventWindow<'_> {
 
 impl Session {
     /// One line for each failed request, and one for each other logged error.
-    pub(super) fn error_lines(&self, window: &EventWindow<'_>) -> Vec<TimelineLine> {
+    pub(super) fn error_lines(&self, window: &EventWindow<'_>) -> Vec<ErrorLine> {
         let errors = self.world.logged_errors();
         let name = |process| self.world.process_name(process).to_string();
         let line = |at, event, by, what| TimelineLine {
@@ -78,16 +79,19 @@ impl Session {
                 && let Some(error) = last_error(errors, since, &entry)
             {
                 let service = &self.names.services[service.0 as usize];
-                let mut what = format!("{service}{FAILED}{}", error.message);
+                let mut text = error.message.to_string();
                 if let Some(cause) = window.server_error(error, errors) {
-                    what = format!("{what}; {} logged: {}", name(cause.by), cause.message);
+                    text = format!("{text}; {} logged: {}", name(cause.by), cause.message);
                 }
                 shown.insert((entry.event, &error.message));
-                lines.push(line(entry.at, entry.event, entry.by, what));
+                let line =
+                    line(entry.at, entry.event, entry.by, format!("{service}{FAILED}{text}"));
+                lines.push(ErrorLine { line, error: text });
             }
         }
         for error in errors.iter().filter(|error| !shown.contains(&(error.event, &error.message))) {
-            lines.push(line(error.at, error.event, error.by, format!("{ERROR}{}", error.message)));
+            let line = line(error.at, error.event, error.by, format!("error: {}", error.message));
+            lines.push(ErrorLine { line, error: error.message.to_string() });
         }
         lines
     }

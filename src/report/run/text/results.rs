@@ -2,7 +2,9 @@
 
 use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
+use hadr_runner::internal::{events_named, evidence};
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
+use hadr_yarn::internal::JOB_TOTALS;
 
 use super::{hanging, line, loss_text, merged_outage_note, missing_phases_note, plural};
 use crate::report::compare::table::duration_text;
@@ -16,15 +18,22 @@ pub(super) fn write(page: &mut String, record: &Record, paint: Paint) {
     let destroyed = record.destroyed_data();
     let no_loss = if destroyed.is_empty() { "no data loss" } else { "no new writes lost" };
     write_table(page, record, no_loss, paint);
-    // A record has no field for YARN's job totals, so they are an event at the end of the run.
-    if let Some(totals) =
-        record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "))
-    {
+    if let Some(totals) = job_totals(record) {
         line(page, &hanging("jobs  ", totals));
     }
     for data in destroyed {
         line(page, &paint.with(Ink::Bad, &hanging("data loss  ", &data.to_string())));
     }
+}
+
+/// A record has no field for YARN's job totals, so they are an event at the end of the run.
+fn job_totals(record: &Record) -> Option<&str> {
+    if evidence(record).named_events.0.is_empty() {
+        // An earlier release stored only the timeline.
+        return record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "));
+    }
+    let message = &events_named(record, JOB_TOTALS.event_name()).last()?.message;
+    Some(message.split_once(": ").map_or(message, |(_subject, totals)| totals))
 }
 
 fn write_table(page: &mut String, record: &Record, no_loss: &str, paint: Paint) {
