@@ -22,9 +22,12 @@ impl<C: Clone> Replica<C> {
         out: &mut Effects<C>,
     ) -> Result<(), &'static str> {
         let Some(leader_state) = &self.leader_state else { return Err("it does not lead") };
+        // Configurations that are two changes apart can have disjoint majorities.
         if self.settings.rules.changes_one_by_one && self.pending_config().is_some() {
             return Err("a change is under way");
         }
+        // This change and an uncommitted one of an earlier leader can also have them. Once an entry
+        // of this term is committed, no replica with that other change can be elected.
         if self.committed < leader_state.first {
             return Err("nothing of its own term is safe yet");
         }

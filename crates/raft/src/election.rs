@@ -71,24 +71,37 @@ impl<C: Clone> Replica<C> {
     ) {
         let respond =
             |is_granted, term| Effect::Answer(Response::Vote(Vote { ballot, is_granted, term }));
+
+        // Refuse while the leader is known to be alive, so that a server returning from a partition
+        // cannot force an election (Kudu: LEADER_IS_ALIVE).
         if self.leader_state.is_some() || now < self.withhold_votes_until {
-            return out.push(respond(false, None)); // LEADER_IS_ALIVE
+            return out.push(respond(false, None));
         }
+
+        // The vote of an earlier term is no longer known, so it could be cast twice (Raft §5.1).
         let term = self.persistent.term;
         if ballot.term < term {
             return out.push(respond(false, Some(term)));
         }
+
+        // Two majorities share a voter, so one vote per term allows only one leader (Raft §5.2).
         if let Some(vote) = self.persistent.vote.filter(|_| ballot.term == term) {
             return out.push(respond(vote == from, Some(term)));
         }
+
         let is_behind = self.settings.rules.compares_logs && last < self.last();
         if !ballot.is_trial && term < ballot.term {
             self.advance_term(ballot.term, is_behind, out);
         }
         let term = Some(self.persistent.term);
+
+        // A candidate with an older log may lack committed entries
+        // (Raft §5.4.1; Kudu: LAST_OPID_TOO_OLD).
         if is_behind {
-            return out.push(respond(false, term)); // LAST_OPID_TOO_OLD
+            return out.push(respond(false, term));
         }
+
+        // The vote is saved before the response is sent, so that a restart cannot undo it.
         self.snooze(self.backoff(), out);
         if !ballot.is_trial {
             self.record_vote(from, out);
@@ -166,10 +179,13 @@ impl<C: Clone> Replica<C> {
                 self.advance_term(highest_term, true, out);
             }
         }
+
+        // Votes count only in their own term, which may have ended while they were collected.
         let is_current = ballot.term == self.persistent.term + u64::from(ballot.is_trial);
         if !is_won || !is_current || !self.config().is_voter(self.me) {
             return self.update_failure_detector(backoff, out);
         }
+
         if ballot.is_trial {
             self.campaign(false, now, out);
         } else {

@@ -21,6 +21,8 @@ impl<C: Clone> Replica<C> {
     ) {
         let Update { reign: epoch, committed, .. } = update;
         let (before, entries) = self.deduplicate(update.before, update.entries);
+
+        // A deposed leader must not change the log. The response makes it step down (Raft §5.1).
         if epoch.term < self.persistent.term {
             return self.respond(epoch, UpdateStatus::OldTerm, out);
         }
@@ -30,6 +32,9 @@ impl<C: Clone> Replica<C> {
         if self.leader.is_some_and(|leader| leader != from) {
             return out.push(Effect::Exit("Unexpected new leader in same term!"));
         }
+
+        // If the preceding entry matches, so does the whole log up to it (Raft §5.3). A committed
+        // entry always matches, and one that differs was never committed.
         let local_id = self.id_at(before.index);
         if self.committed < before.index && local_id != Some(before) {
             if local_id.is_some() {
@@ -37,15 +42,21 @@ impl<C: Clone> Replica<C> {
             }
             return self.respond(epoch, UpdateStatus::DoesNotFit, out);
         }
+
+        // Only a conflict truncates. A delayed request has been deduplicated, so it cannot remove
+        // entries that this replica has acknowledged since.
         if !entries.is_empty() && self.id_at(before.index + 1).is_some() {
             self.truncate(before.index, out);
         }
+
         if self.leader.is_none() {
             self.leader = Some(from);
             out.push(Effect::Changed);
         }
         self.record_leader_contact(now, out);
         self.failed_elections = 0;
+
+        // Entries beyond those that this request has matched may still differ from the leader's.
         self.commit(committed.min(before.index), out);
         self.last_from_leader = entries.last().map_or(before, |entry| entry.id);
         if !entries.is_empty() {

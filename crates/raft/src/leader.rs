@@ -36,6 +36,7 @@ impl<C: Clone> Replica<C> {
         out.push(Effect::Leads);
         out.push(Effect::Changed);
         self.refresh_peers(now, out);
+        // Earlier entries commit only together with one of this term (Raft §5.4.2).
         self.append_own(Content::NoOp, out);
     }
 
@@ -142,6 +143,7 @@ impl<C: Clone> Replica<C> {
         let has = |id: OpId| self.id_at(id.index) == Some(id);
         let (has_all, has_some) = (has(response.last), response.last_from_leader != OpId::NONE);
         let Some(position) = self.peer(from) else { return };
+        // A response from an earlier term describes a log that may have been truncated since.
         let Some(state) = self.leader_state.as_mut().filter(|state| state.epoch == response.reign)
         else {
             return;
@@ -154,6 +156,7 @@ impl<C: Clone> Replica<C> {
             UpdateStatus::Accepted => Exchange::Succeeded,
             UpdateStatus::DoesNotFit | UpdateStatus::OldTerm => Exchange::Failed,
         };
+        // A peer's last entry counts towards a majority only if it is also in this log.
         if has_all {
             peer.received = response.last;
         } else if has_some {
