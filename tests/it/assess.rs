@@ -135,6 +135,7 @@ fn graph_has_every_host_of_a_sampled_cluster() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn dr_designs_have_the_clusters_fencing() {
     let flags = "conf --rpo 1d --dr --data-size 1.5PB --bandwidth 800Mbit/s";
     let (_, result) = assess(&cluster(&HDFS.replace(FALLBACK, "")), flags, 1);

@@ -163,16 +163,28 @@ fn permanent_loss_meets_no_target() {
     );
 }
 
+/// Designs that need a restore after a fire, under the fire and a kill.
+fn without_a_warm_standby(folder: &Folder) -> [String; 4] {
+    let [single, cold, _, fire] = files(folder);
+    [single, cold, fire, folder.file("kill.toml", KILL)]
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn page_names_the_best_design_for_the_other_classes() {
+    let folder = Folder::new();
+    compare(&folder, &without_a_warm_standby(&folder), "--rto 1h");
+    crate::compare_page::assert_page_agrees(&folder, "Best for the other classes: “cold”");
+}
+
 #[test]
 fn restore_beyond_a_bare_target_is_reported_for_its_class() {
     let folder = Folder::new();
-    let [single, cold, _, fire] = files(&folder);
-    let files = [single, cold, fire, folder.file("kill.toml", KILL)];
+    let files = without_a_warm_standby(&folder);
     let (summary, text, status) = compare(&folder, &files, "--rto 1h");
     let answer = &summary["assessment"]["recommendation"];
     assert_eq!((&answer["beyond_restore"], status), (&json!(["site"]), 1), "{text}");
     assert_eq!(answer["for_other_classes"]["design"], "cold", "single loses its data");
-    crate::compare_page::assert_page_agrees(&folder, "Best for the other classes: “cold”");
 
     let (_, text, status) = compare(&folder, &files, "--rto 1h --rto site=10d");
     assert!(status == 0 && text.contains("RTO 60 min (site: 10 d)"), "{text}");

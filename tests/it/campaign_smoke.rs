@@ -50,7 +50,7 @@ fn digest_of_digests(records: &[Record]) -> u64 {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long cases"]
 fn all_configurations_fail_over_deterministically() {
     let records = campaign(0, Watch::default());
     for (index, record) in records.iter().enumerate() {

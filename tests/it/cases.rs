@@ -106,7 +106,7 @@ fn all_cases_meet_expectations() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long cases"]
 fn all_case_seeds_meet_expectations() {
     check_all(scenarios("cases"), u64::MAX);
 }
@@ -116,7 +116,7 @@ pub(crate) const NAMED_CASES: &str = "HADR_CASES";
 pub(crate) const NAMED_CASES_TEST: &str = "named_cases_meet_expectations";
 
 #[test]
-#[ignore = "for ablations, and for whoever writes a case"]
+#[ignore = "run by the mutation tests"]
 #[expect(clippy::disallowed_methods, reason = "a developer says which")]
 fn named_cases_meet_expectations() {
     let named = std::env::var(NAMED_CASES).unwrap_or_default();

@@ -297,7 +297,7 @@ fn nines() -> Claim {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn every_claim_matches_reference_page() {
     let claims = [
         failover(),

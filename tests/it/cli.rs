@@ -396,7 +396,7 @@ fn imports_nfs_and_single_namenode_designs() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn compare_defaults_to_builtin_designs() {
     let folder = Folder::new();
     let out = folder.path("out").to_string_lossy().into_owned();

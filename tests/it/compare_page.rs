@@ -124,6 +124,7 @@ fn assert_contains(text: &Value, part: &str) {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn comparison_page_is_interactive_and_bilingual() {
     const SCRIPT: &str = r#"
         const seen = { definitions: text('#basis'), lacking: text('#matrix .lacking') };
@@ -169,6 +170,7 @@ fn comparison_page_is_interactive_and_bilingual() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn page_and_command_line_recommend_the_same() {
     const TARGETS: [[&str; 3]; 8] = [
         ["1h", "", ""],
@@ -227,6 +229,7 @@ fn page_and_command_line_recommend_the_same() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn overview_leads_with_the_conclusion() {
     const SCRIPT: &str = "
         const visible = selector =>
@@ -257,6 +260,7 @@ fn overview_leads_with_the_conclusion() {
 /// Browser windows cannot be this narrow, so the page is loaded in an iframe, which also sets the
 /// colour scheme.
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn page_fits_phone_in_both_colour_schemes() {
     const SCRIPT: &str = "<script>const root = document.documentElement;
         const ink = getComputedStyle(document.body).color.match(/\\d+/g).map(Number);
@@ -274,6 +278,7 @@ fn page_fits_phone_in_both_colour_schemes() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn summary_prints_on_two_pages() {
     const NO_APPENDIX: &str = "<style>#appendix, #appendix ~ * { display: none }</style>";
     let targets = format!("<script>{ENTER} enter(['30m', '5m', '50000'])</script>");
@@ -286,6 +291,7 @@ fn summary_prints_on_two_pages() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn headline_states_what_was_not_tested() {
     const FAULT: &str = "fault = [{ kind = 'kill', target = 'zk1', at = '1s', for = '5s' }]";
     for (service, fault, expected) in [

@@ -75,30 +75,45 @@ fn fixed_runs_give_a_provisional_answer() {
     assert_eq!(found["recommendation"]["firm"], true);
 }
 
-#[test]
-fn borderline_design_stays_a_contender() {
-    let folder = Folder::new();
-    let mut files = ensembles(&folder);
+/// Compares with a target that equals the cheaper design's 90th percentile.
+fn compare_at_the_border(folder: &Folder) -> (Value, String, i32) {
+    let mut files = ensembles(folder);
     files.remove(2);
     let targets = Targets::new(Some(SimDuration::from_secs(20)), None, None);
     let report = Compare::of(&files).targets(targets).run().unwrap();
     assert!(report.reproduce.contains("--runs 60 --max-runs 200"));
     let tail = report.assessment.designs[0].classes[0].rto_tail.s.unwrap().0;
 
-    let (found, text, status) = compare(&folder, &files, &format!("--rto {tail}s --max-runs 80"));
+    compare(folder, &files, &format!("--rto {tail}s --max-runs 80"))
+}
+
+#[test]
+fn borderline_design_stays_a_contender() {
+    let (found, text, status) = compare_at_the_border(&Folder::new());
     let answer = &found["recommendation"];
     assert_eq!(json!([answer["design"], answer["contenders"]]), json!(["three", ["one"]]));
     assert_eq!((runs(&found), status), (json!([80, 60]), 0));
     assert!(text.starts_with("No firm recommendation"), "{text}");
-    assert_page_agrees(&folder, "Undecided: one");
+}
+
+/// The ensembles, with a further disaster that kills their clients.
+fn with_lost_clients(folder: &Folder) -> Vec<String> {
+    let fault = "kind = 'kill', target = 'zk-client', at = '1s', until = 'never'";
+    let mut files = ensembles(folder);
+    files.push(folder.file("blind.toml", &format!("every = '1d'\nfault = [{{ {fault} }}]")));
+    files
+}
+
+/// A design with a NameNode that no workload uses.
+fn with_idle_hdfs(folder: &Folder) -> String {
+    folder.file("idle.toml", &format!("{SINGLE}topology.roles.namenode = 1"))
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn unknown_result_is_never_recommended() {
     let folder = Folder::new();
-    let fault = "kind = 'kill', target = 'zk-client', at = '1s', until = 'never'";
-    let mut files = ensembles(&folder);
-    files.push(folder.file("blind.toml", &format!("every = '1d'\nfault = [{{ {fault} }}]")));
+    let files = with_lost_clients(&folder);
     for target in ["--rto 1d", "--rpo 1d", "--rto 1d --full-recovery"] {
         let (found, text, status) = compare(&folder, &files, &format!("{target} --runs 1"));
         assert!(status == 3 && text.contains("had no running client"), "{text}");
@@ -109,7 +124,6 @@ fn unknown_result_is_never_recommended() {
                 && design["headline"]["availability_ppm"].is_null()
         );
     }
-    assert_page_agrees(&folder, "No design was shown");
 }
 
 #[test]
@@ -118,7 +132,7 @@ fn untested_service_or_class_blocks_a_pass() {
     let kill = ensembles(&folder).remove(3);
     let reader = folder.file("reader.toml", &SINGLE.replace("zk-write", "zk-read"));
     let writer = folder.file("writer.toml", SINGLE);
-    let idle = folder.file("idle.toml", &format!("{SINGLE}topology.roles.namenode = 1"));
+    let idle = with_idle_hdfs(&folder);
     for (designs, targets, reason) in [
         (vec![&idle], "--rto 1d", "Not tested: HDFS"),
         (vec![&reader, &writer], "--rto 1d", "not tested: zk-write"),
@@ -128,10 +142,22 @@ fn untested_service_or_class_blocks_a_pass() {
         let files = Vec::from_iter(designs.into_iter().chain([&kill]).cloned());
         let (_, text, status) = compare(&folder, &files, &format!("{targets} --runs 1"));
         assert!(status == 3 && text.contains(reason), "{text}");
-        if files[0] == idle {
-            assert_page_agrees(&folder, reason);
-        }
     }
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn page_is_no_surer_than_the_command_line() {
+    let folder = Folder::new();
+    compare_at_the_border(&folder);
+    assert_page_agrees(&folder, "Undecided: one");
+
+    compare(&folder, &with_lost_clients(&folder), "--rto 1d --full-recovery --runs 1");
+    assert_page_agrees(&folder, "No design was shown");
+
+    let files = [with_idle_hdfs(&folder), ensembles(&folder).remove(3)];
+    compare(&folder, &files, "--rto 1d --runs 1");
+    assert_page_agrees(&folder, "Not tested: HDFS");
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn lost(record: &Record) -> f64 {
 /// suspects the primary after U(5, 6) s. Expulsion is due 15 s later and happens at the next poll,
 /// after one more second.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn group_election_time_matches_theory() {
     let case = Case::load("database/group-primary-killed", &["run.horizon=90s"]).expect("a case");
     let found: Vec<f64> = (0..40).map(|seed| failover_time_s(&case.run(seed))).collect();
@@ -73,7 +73,7 @@ fn lags(sets: &[&str], runs: u64) -> Vec<f64> {
 /// M/M/1: the replica is idle with probability 1 - rho, and otherwise lags by Exp(mu - lambda). A
 /// constant service time would halve the mean.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn variable_apply_time_gives_mm1_lag() {
     let sets = [
         "config.mysql.hadr.mysqld.apply-work=150ms",

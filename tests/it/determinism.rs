@@ -83,7 +83,7 @@ fn fast_paths_preserve_results() {
 }
 
 #[test]
-#[ignore = "two runs of every case"]
+#[ignore = "run by .ci/long shortcuts"]
 fn fast_paths_preserve_all_cases() {
     scenarios("cases")
         .iter()

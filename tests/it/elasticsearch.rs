@@ -98,7 +98,7 @@ fn overlapping_majorities_lose_writes_with_the_known_bug() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
     let digest = |set: &str| {
         let case = Case::load("elasticsearch/es-every-key", &[set]).expect("a case");

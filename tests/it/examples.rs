@@ -118,7 +118,7 @@ fn fuzz_api_finds_only_injected_bug() {
 /// Regression test: in run 261, a grant that a partition delayed beyond the lease produced two
 /// holders.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn rust_controller_passes_fuzzing() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/scenario.toml");
     let fuzz = hadr::fuzz::Fuzz::of(path).with(my_controller::MINE).runs(300);
@@ -141,11 +141,8 @@ fn fuzzing_finds_bug_in_custom_zkfc() {
 
 /// `server.py` acknowledges a write before it is stored.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn fuzzing_finds_bug_in_python_controller() {
-    if std::process::Command::new("python3").arg("--version").output().is_err() {
-        return println!("skipped: there is no python3");
-    }
     let folder = tempfile::tempdir().expect("a folder");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
     let fuzz = hadr::fuzz::Fuzz::of(path).with(my_controller::MINE).findings_in(folder.path());

@@ -30,14 +30,19 @@ fn leader_follows_the_first_workload() {
     folder.expect("run own.toml --set workload=[]", 2, "no known leader for its first workload");
 }
 
-#[test]
-fn systems_share_one_table_with_planes_apart() {
-    let folder = Folder::new();
+/// Compares HDFS and both kinds of Kafka cluster under a leader failure, with the output in `o`.
+fn compare_planes(folder: &Folder) -> String {
     let designs = ["hdfs-ha", "kafka-zookeeper", "kafka-kraft"];
     let designs = designs.map(|name| format!("builtin/architectures/paradigms/{name}.toml"));
     let (status, text) =
         folder.run(&format!("compare {} {LEADER_KILL} --runs 1 --out o", designs.join(" ")));
     assert_eq!(status, 0, "{text}");
+    text
+}
+
+#[test]
+fn systems_share_one_table_with_planes_apart() {
+    let text = compare_planes(&Folder::new());
     let (control, data) = text.split_once("Data plane").unwrap();
     let is_up = |plane: &str, row: [&str; 2]| {
         let line = plane.lines().find(|line| line.split_whitespace().take(2).eq(row));
@@ -48,7 +53,13 @@ fn systems_share_one_table_with_planes_apart() {
     assert!(!is_up(control, ["kafka-admin", "kafka-kraft"]));
     assert!(is_up(data, ["kafka-produce", "kafka-kraft"]));
     assert!(!is_up(data, ["kafka-produce", "kafka-zookeeper"]), "its controller holds data");
+}
 
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn page_shows_the_planes_without_a_ranking() {
+    let folder = Folder::new();
+    compare_planes(&folder);
     let script = "return { rows: [...document.querySelectorAll('#planes tbody')].map(body =>
         [body.rows[0].textContent, body.querySelectorAll('td').length,
          body.querySelectorAll('.fast').length]), ranked: $('conclusion').offsetHeight > 0 };";

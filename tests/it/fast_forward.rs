@@ -56,7 +56,7 @@ fn fast_forward_preserves_short_cases() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long shortcuts"]
 fn fast_forward_preserves_long_cases() {
     no_case_differs(true);
 }
@@ -80,13 +80,13 @@ const FAULTS: &[&str] = &[
 ];
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long shortcuts"]
 fn fast_forward_preserves_fault_outcomes() {
     no_fault_differs(2);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long shortcuts"]
 fn fast_forward_preserves_outcomes_with_more_seeds() {
     no_fault_differs(8);
 }

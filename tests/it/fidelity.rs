@@ -146,7 +146,7 @@ const YARN: [&str; 5] = [
 ];
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn resourcemanager_failures_match_measurements() {
     agree(&YARN);
 }
@@ -157,13 +157,13 @@ fn basic_failovers_match_measurements() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn unresponsive_namenodes_match_measurements() {
     agree(GROUPS[1]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn partitions_and_pauses_match_measurements() {
     agree(GROUPS[2]);
 }
@@ -179,7 +179,7 @@ fn zookeeper_elections_match_measurements() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn zookeeper_quorum_loss_matches_measurements() {
     agree(GROUPS[5]);
 }
@@ -190,25 +190,25 @@ fn session_expiry_matches_measurements() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn host_freezes_match_measurements() {
     agree(GROUPS[7]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn isolated_namenodes_match_measurements() {
     agree(GROUPS[8]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn double_failures_match_measurements() {
     agree(GROUPS[9]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn journalnode_variants_match_measurements() {
     agree(GROUPS[10]);
 }
@@ -236,26 +236,26 @@ fn metastore_failures_match_measurements() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn database_failures_match_measurements() {
     agree(GROUPS[12]);
 }
 
 /// Sixty real runs each: the simulated range has to be that of more.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn connection_pools_match_measurements() {
     agree_in(1_000, GROUPS[16]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn datanode_failures_match_measurements() {
     agree(GROUPS[13]);
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long measurements"]
 fn tuned_timeouts_and_hedging_match_measurements() {
     agree(GROUPS[14]);
 }

@@ -171,6 +171,7 @@ fn first_finding_is_thread_independent() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn fuzzer_finds_injected_bugs() {
     let mut missed = Vec::new();
     for (name, bugs) in FOUND_SOON {

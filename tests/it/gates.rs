@@ -39,7 +39,7 @@ fn vacuous_fuzzing_is_inconclusive() {
 
 /// At one write per second, the third run finds the bug.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn fuzzing_at_event_limit_is_inconclusive() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
@@ -92,7 +92,7 @@ fn unwritable_folder_is_reported_before_the_search() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn aborted_fuzz_run_is_saved_and_replays() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}[run]\nwarm_up = \"3s\""));

@@ -58,7 +58,7 @@ fn detects_known_bugs() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
     let digest = |sets: &[&str]| run("many-failures", sets).digest;
     let (registry, plain) = (Registry::builtin(), digest(&[]));

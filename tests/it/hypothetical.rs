@@ -55,7 +55,13 @@ fn only_a_deployable_design_is_recommended() {
     let flags = [0, 1].map(|at| &summary["assessment"]["designs"][at]["hypothetical"]);
     assert_eq!(flags, [true, false]);
     assert!(folder.read("o/plots/rto-hdfs-meta-write-kill.svg").contains(POINTER));
+}
 
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn page_labels_the_hypothetical_design() {
+    let folder = inputs();
+    folder.expect("compare idea.toml kill.toml real.toml --runs 1 --out o --rto 1m", 0, "");
     let script =
         "return [text('#conclusion'), text('#overview'), text('#warnings'), text('#annual')];";
     let seen = probe(&folder.read("o/report.html"), script);

@@ -33,7 +33,7 @@ fn single_daemon_sometimes_misses_takeover_window() {
 /// The first pass takes over if a majority of the n subscribers report the loss: P(Bin(n, 0.9) > n
 /// / 2). That exceeds 99 % for n = 5 and n >= 7. Six subscribers need four, which gives 98.4 %.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn statestore_takeover_rate_is_binomial() {
     const RUNS: u32 = 1_000;
     for (daemons, share) in [(2, 0.81), (5, 0.991_44), (6, 0.984_15), (9, 0.999_11_f64)] {

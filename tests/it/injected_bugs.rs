@@ -222,6 +222,7 @@ const IMPALA: [(&str, &str, &str, &str); 6] = [
 ];
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn detects_listed_impala_bugs() {
     let sets = [
         "run.horizon=20m",

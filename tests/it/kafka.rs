@@ -126,7 +126,7 @@ fn detects_known_bugs() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
     let faults = |quorum| {
         format!(

@@ -11,6 +11,7 @@ mod campaign_smoke;
 mod cases;
 mod check;
 mod check_lines;
+mod choices;
 mod claims;
 mod cli;
 mod compare_page;

@@ -70,6 +70,7 @@ fn run_page(path: &Path) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn readme_commands_work_and_the_first_fits_one_screen() {
     let overview = &run_page(Path::new("README.md"))[0];
     assert!(overview.starts_with("No targets are set"), "{overview}");
@@ -81,6 +82,7 @@ fn readme_commands_work_and_the_first_fits_one_screen() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn guide_commands_work() {
     for guide in std::fs::read_dir("docs/guides").unwrap() {
         run_page(&guide.unwrap().path());

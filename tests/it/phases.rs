@@ -128,7 +128,7 @@ fn fault_duration_counts_as_repair() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn shorter_timer_shortens_its_phase() {
     const KILL: &str = "nn-process-kill";
     const POWER: &str = "nn-host-power-loss";

@@ -94,7 +94,7 @@ fn sweep_shows_the_break_even() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn fuzzing_finds_latched_alarm() {
     let folder = tempfile::tempdir().expect("a folder");
     let fuzz = Fuzz::of(FUZZ).findings_in(folder.path()).base_seed(0).runs(16);

@@ -120,7 +120,7 @@ fn rejects_invalid_designs() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn fuzzer_finds_broken_rules_and_byzantine_limits() {
     for arguments in [
         "pbft-journal.toml --inject-bug PBFT-ONE-REPLY",
@@ -148,7 +148,7 @@ fn checkers_detect_broken_rules() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
     let cache = [
         "fault=[{kind='network-partition',target='redis1',from='redis',at='1s',for='30s'},

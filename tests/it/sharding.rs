@@ -83,7 +83,7 @@ fn years_shards_merge() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn fuzz_shards_merge() {
     let folder = Folder::new();
     let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --leg 16";
@@ -117,7 +117,7 @@ fn shard_saves_its_findings() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn score_cache_depends_on_model_versions() {
     let folder = Folder::new();
     let score = "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --roots 1 --runs 32";
@@ -234,7 +234,7 @@ fn merge_allows_new_prices_but_not_new_objectives() {
 
 /// Finished runs are not repeated, and the results are identical.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn killed_campaign_resumes() {
     let folder = Folder::new();
     let pair = "builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml";

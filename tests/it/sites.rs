@@ -36,7 +36,7 @@ fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
 
 /// A copy that starts every 15 minutes and takes 4 loses 11.5 minutes on average and 19 at most.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn periodic_copy_rpo_matches_theory() {
     const RUNS: u32 = 60;
     let (scenario, registry) = site_loss("sites/golden-g16-periodic-copy", &[]);
@@ -129,7 +129,7 @@ const FLOWS: [Flow; 4] = [
 /// Loses the site at ten points of each replication cycle. Writes acknowledged before the last
 /// complete copy began must survive. Later ones must be lost, unless the next copy was in progress.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn periodic_copy_loses_exactly_uncopied_writes() {
     for Flow { case, service, copied, interval } in FLOWS {
         for nth in 0..10 {

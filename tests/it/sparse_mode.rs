@@ -9,6 +9,8 @@ use hadr_runner::warm::WarmUps;
 use hadr_runner::{Record, Watch};
 use serde_json::Value;
 
+use crate::cases::scenarios;
+use crate::choices::Choices;
 use crate::cli::Folder;
 use crate::test_support::Case;
 
@@ -84,6 +86,7 @@ fn is_close(exact: u64, sparse: u64, slack: u64) -> bool {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn medians_agree_with_exact_mode() {
     let files = [
         "builtin/architectures/whole/active-active.toml",
@@ -102,23 +105,46 @@ fn medians_agree_with_exact_mode() {
     assert!(3 * sparse < 2 * exact, "{sparse} of {exact} events");
 }
 
-#[test]
-#[ignore = "long: `.ci/long` runs it"]
-fn distributions_agree_with_exact_mode() {
-    let whole = [
-        "builtin/architectures/whole/warm-standby.toml",
-        "builtin/disasters/sites/site-returns.toml",
-        "builtin/disasters/daemons/catalogd-host.toml",
-        "builtin/disasters/daemons/statestored-host.toml",
-        "builtin/disasters/daemons/tablet-server-host.toml",
+/// Pairs each design of the overview, and the whole stack, with one of its disasters.
+fn sample_of_cells() -> Vec<[String; 2]> {
+    const OVERVIEW: [&str; 6] = [
+        "sites/namenode-host",
+        "sites/rack-loss",
+        "sites/site-loss",
+        "sites/city-loss",
+        "sites/main-isolated",
+        "sites/files-deleted",
     ];
-    for compare in [Compare::of(["overview"]), Compare::of(whole)] {
+    const WHOLE: [&str; 4] = [
+        "sites/site-returns",
+        "daemons/catalogd-host",
+        "daemons/statestored-host",
+        "daemons/tablet-server-host",
+    ];
+    let path = |disaster| format!("builtin/disasters/{disaster}.toml");
+    let mut choices = Choices::for_test("sparse mode");
+
+    // The disasters take turns, so that every sample has all of them.
+    let first = choices.pick(&[0, 1, 2, 3, 4, 5]);
+    let disasters = OVERVIEW.into_iter().cycle().skip(first).map(path);
+    let designs =
+        scenarios("architectures/overview").into_iter().map(|it| it.display().to_string());
+    let mut cells = Vec::from_iter(designs.zip(disasters).map(<[String; 2]>::from));
+    cells
+        .push(["builtin/architectures/whole/warm-standby.toml".into(), path(choices.pick(&WHOLE))]);
+    cells
+}
+
+#[test]
+#[ignore = "run by .ci/long sparse"]
+fn distributions_agree_with_exact_mode() {
+    for compare in sample_of_cells().into_iter().map(Compare::of) {
         assert_agreement(&compare.runs(20), |exact, sparse, slack| {
             let occurs = |sample: &[u64]| Count {
                 seen: sample.iter().filter(|x| **x != 0).count() as u64,
                 of: sample.len() as u64,
             };
-            // The level is low because there are over a thousand samples.
+            // The level is low because there are hundreds of samples.
             let is_alike = smirnov(exact, sparse).is_some_and(|found| 0.001 < found.p)
                 && 0.001 < fisher(occurs(exact), occurs(sparse));
             is_alike || exact.iter().zip(sparse).all(|(a, b)| a.abs_diff(*b) <= slack)

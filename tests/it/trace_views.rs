@@ -36,6 +36,7 @@ return seen;
 "#;
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn run_page_is_self_contained_and_interactive() {
     let folder = tempfile::tempdir().expect("a folder for temporary files");
     let page = folder.path().join("run.html");

@@ -99,7 +99,7 @@ fn solver_matches_two_of_three_availability() {
 /// In the first case all three hosts are down for 1e-9 of the time. In the last, episodes cover
 /// half of it. The tolerance is |z| < 5.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn rare_event_splitting_matches_markov_chain() {
     let two_kinds = hazard("300d", "1d", 0) + &hazard("900d", "2d", 0);
     for hazards in
@@ -120,7 +120,7 @@ fn rare_event_splitting_matches_markov_chain() {
 
 /// Elections cost seconds, and a lost quorum a quarter of an hour.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long theory"]
 fn ensemble_downtime_matches_markov_chain() {
     let (Case { scenario, registry }, all) = ensemble(&hazard("20d", "30m", 0));
     let warm = Session::warm_up(scenario, registry, (0, Watch::default())).unwrap();

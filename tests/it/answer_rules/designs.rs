@@ -1,26 +1,6 @@
 //! Generates small designs from a seed, for several systems and layouts.
 
-use hadr_core::engine::random::rng::{below, entity};
-
-/// A seeded sequence of choices.
-pub(super) struct Choices(u64);
-
-impl Choices {
-    /// `HADR_RULES_SEED` selects other designs than those of CI.
-    #[expect(clippy::disallowed_methods, reason = "the variable selects test inputs")]
-    pub(super) fn for_rule(name: &str) -> Choices {
-        Choices(entity(&(std::env::var("HADR_RULES_SEED").unwrap_or_default() + name)))
-    }
-
-    pub(super) fn below(&mut self, bound: u64) -> u64 {
-        self.0 = entity(&self.0.to_string());
-        below(self.0, bound)
-    }
-
-    pub(super) fn pick<T: Copy>(&mut self, options: &[T]) -> T {
-        options[usize::try_from(self.below(options.len() as u64)).unwrap()]
-    }
-}
+use crate::choices::Choices;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct System {

@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use hadr::compare::Figure;
 
 use super::designs::Layout::{Cold, EmptyStandby, ReversedJob, SingleSite, Stretched, Warm};
-use super::designs::{Choices, Design, HDFS, KAFKA, KUDU, SYSTEMS, ZOOKEEPER};
+use super::designs::{Design, HDFS, KAFKA, KUDU, SYSTEMS, ZOOKEEPER};
 use super::{Case, NEVER, SNAPSHOTS, admin, computed, deletion, fault, site_loss, targets};
+use crate::choices::Choices;
+use crate::choices::Choices;
 
 const YEAR_S: u64 = 365 * 86_400;
 
@@ -31,7 +33,7 @@ fn losses_in_turn(design: Design, choices: &mut Choices) -> Vec<(String, String)
 
 #[test]
 fn destroying_every_copy_meets_no_target() {
-    let mut choices = Choices::for_rule("destroyed");
+    let mut choices = Choices::for_test("destroyed");
     for system in SYSTEMS {
         let store = system.roles[0].0;
         let design =
@@ -67,7 +69,7 @@ fn destroying_every_copy_meets_no_target() {
 
 #[test]
 fn unconnected_standby_improves_nothing() {
-    let (mut choices, mut failovers) = (Choices::for_rule("standby"), 0);
+    let (mut choices, mut failovers) = (Choices::for_test("standby"), 0);
     for system in SYSTEMS {
         let design = Design { is_manual: false, ..Design::new(system, SingleSite, &mut choices) };
         let (mut layouts, mut disasters) = (vec![SingleSite, EmptyStandby], vec![site_loss()]);
@@ -95,8 +97,9 @@ fn unconnected_standby_improves_nothing() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn tighter_target_never_gives_a_cheaper_firm_recommendation() {
-    let mut choices = Choices::for_rule("tighter");
+    let mut choices = Choices::for_test("tighter");
     let layouts = [(SingleSite, true), (Cold, true), (Warm, true), (Warm, false)];
     let sites = layouts.map(|(layout, is_manual)| {
         let design = Design { is_manual, ..Design::new(HDFS, layout, &mut choices) };
@@ -126,7 +129,7 @@ fn tighter_target_never_gives_a_cheaper_firm_recommendation() {
 
 #[test]
 fn more_data_never_restores_faster() {
-    let (mut choices, mut transfers) = (Choices::for_rule("volume"), BTreeSet::new());
+    let (mut choices, mut transfers) = (Choices::for_test("volume"), BTreeSet::new());
     let cases = [
         (choices.pick(&SYSTEMS), SingleSite, "", site_loss()),
         (choices.pick(&[HDFS, KUDU]), Cold, "", site_loss()),
@@ -153,8 +156,9 @@ fn more_data_never_restores_faster() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: slow"]
 fn longer_horizon_never_turns_a_pass_into_a_miss() {
-    let (mut choices, mut passes, mut others) = (Choices::for_rule("horizon"), 0, 0);
+    let (mut choices, mut passes, mut others) = (Choices::for_test("horizon"), 0, 0);
     for system in [SYSTEMS, SYSTEMS].concat() {
         let design = Design::new(system, choices.pick(&[SingleSite, Stretched]), &mut choices);
         let role = choices.pick(system.roles).0;

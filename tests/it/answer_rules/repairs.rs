@@ -2,12 +2,13 @@
 
 use hadr::compare::Figure;
 
-use super::designs::{Choices, Design, HDFS, KAFKA, Layout, System};
+use super::designs::{Design, HDFS, KAFKA, Layout, System};
 use super::{Case, NEVER, SNAPSHOTS, computed, deletion, fault, site_loss};
+use crate::choices::Choices;
 use crate::cli::{Folder, SMALL};
 
 pub(super) fn design(system: System, layout: Layout) -> String {
-    let design = Design::new(system, layout, &mut Choices::for_rule("repairs"));
+    let design = Design::new(system, layout, &mut Choices::for_test("repairs"));
     Design { interval_s: 120, is_manual: false, ..design }.text()
 }
 

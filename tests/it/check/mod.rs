@@ -515,7 +515,7 @@ fn other_settings_can_fix_or_mask_findings() {
 /// Real files contain several mistakes. One may fix or mask another, but must not make its proof
 /// fail.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long commands"]
 fn proofs_hold_for_pairs_of_mistakes() {
     let registry = Arc::new(Registry::builtin());
     let vocabulary = Vocabulary::of(&registry);

@@ -777,7 +777,7 @@ fn keys_of_etcd_and_its_clients_have_effect() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn every_key_has_effect_or_is_listed_as_inert() {
     let registry = Arc::new(Registry::builtin());
     let pool = Pool::of(None);

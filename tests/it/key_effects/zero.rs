@@ -57,7 +57,7 @@ fn run_briefly(
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "run by .ci/long keys"]
 fn zero_values_do_not_livelock_or_stall() {
     let registry = Arc::new(Registry::builtin());
     let (vocabulary, all) = (Vocabulary::of(&registry), keys(&registry));

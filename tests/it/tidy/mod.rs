@@ -1,8 +1,10 @@
 //! Repository checks that neither the compiler nor clippy makes.
 
 mod exports;
+mod ignored_tests;
 mod links;
 mod names;
+mod profiles;
 mod properties;
 
 use std::path::Path;
@@ -12,7 +14,7 @@ const COLUMNS_MAX: usize = 100;
 /// A file in the repository.
 pub(super) struct Source {
     /// Relative to the repository root.
-    path: String,
+    pub(super) path: String,
     pub(super) text: String,
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use hadr_core::engine::Gate;
 use hadr_core::history::EventName;
@@ -9,27 +10,40 @@ use hadr_core::model::Registry;
 
 use super::{Source, assert_no_problems, files};
 
-/// Whether a file is a test-only module.
-fn is_test_module(source: &Source, all: &[Source]) -> bool {
-    let name = source.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".rs");
-    let parent = source.module();
-    let parent = parent.rsplit_once("::").map_or("", |(parent, _)| parent);
-    let declared = format!("#[cfg(test)]\nmod {name};");
-    source.path.contains("/tests/")
-        || all.iter().any(|other| other.module() == parent && other.text.contains(&declared))
+/// The modules that are declared for tests only, each with the path of its parent.
+fn test_modules(sources: &[Source]) -> BTreeSet<(String, &str)> {
+    let declared = sources.iter().flat_map(|source| {
+        let declarations = source.text.split("#[cfg(test)]\nmod ").skip(1);
+        declarations.filter_map(|rest| Some((source.module(), rest.split_once(';')?.0)))
+    });
+    declared.collect()
 }
+
+/// The path of each source file, with its code outside tests.
+static PRODUCTION: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
+    let sources = files(&["src", "crates"], "rs");
+    let test_modules = test_modules(&sources);
+    let is_test = |source: &Source| {
+        let name = source.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".rs");
+        let module = source.module();
+        let parent = module.rsplit_once("::").map_or("", |(parent, _)| parent);
+        source.path.contains("/tests/") || test_modules.contains(&(parent.to_string(), name))
+    };
+    let production = sources.iter().filter(|source| !is_test(source)).map(|source| {
+        let code = source.code().split("#[cfg(test)]").next().unwrap_or_default().to_string();
+        (source.path.clone(), code)
+    });
+    production.collect()
+});
 
 /// The string literals passed to a constructor outside tests, with their file paths.
 fn literals(constructor: &str) -> Vec<(String, String)> {
     let mut found = Vec::new();
-    let sources = files(&["src", "crates"], "rs");
-    for source in sources.iter().filter(|source| !is_test_module(source, &sources)) {
-        let code = source.code();
-        let production = code.split("#[cfg(test)]").next().unwrap_or_default();
+    for (path, production) in PRODUCTION.iter() {
         for rest in production.split(constructor).skip(1) {
             if let Some(name) = rest.trim_start().strip_prefix('"') {
                 let name = name.split('"').next().unwrap_or_default();
-                found.push((name.to_string(), source.path.clone()));
+                found.push((name.to_string(), path.clone()));
             }
         }
     }
@@ -138,11 +152,16 @@ fn list_describes_all_registered_names() {
         ),
     ] {
         let listing = listed(what);
+        let mut lines_by_cell = BTreeMap::<&str, Vec<&str>>::new();
+        for line in listing.lines() {
+            for cell in line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()) {
+                lines_by_cell.entry(cell).or_default().push(line);
+            }
+        }
         for (name, meaning) in rows {
             let row = |name| {
                 // Two systems may have a key of the same name.
-                let rows =
-                    listing.lines().filter(|line| line.split("  ").any(|cell| cell.trim() == name));
+                let rows = lines_by_cell.get(name)?.iter().copied();
                 rows.min_by_key(|line| !line.ends_with(meaning))
             };
             let standard = row(name).and_then(|line| line.split("  alias of ").nth(1));

@@ -62,7 +62,7 @@ fn search(servers: usize, settings: Settings, budget: Budget) -> Option<&'static
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn three_replicas_are_safe_under_reordering_and_crashes() {
     for budget in [FOUR_LEADERS, CRASH, CRASH_AND_DELAY, WRITE_AND_DELAY] {
         assert_eq!(search(3, SETTINGS, budget), None);
@@ -72,7 +72,7 @@ fn three_replicas_are_safe_under_reordering_and_crashes() {
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn membership_changes_preserve_safety() {
     let late = Budget { elections: 1, delays: 1, ..TWO_CHANGES };
     for budget in [TWO_CHANGES, late, Budget { elections: 3, changes: 1, ..EMPTY_BUDGET }] {
@@ -81,7 +81,7 @@ fn membership_changes_preserve_safety() {
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn search_finds_each_injected_raft_bug() {
     let with = |servers, rules, budget| search(servers, Settings { rules, ..SETTINGS }, budget);
     let rules = Rules { commits_own_term_alone: false, ..Rules::CORRECT };

@@ -260,7 +260,7 @@ fn moved_session_waits_for_in_flight_write() {
 
 /// Measured: 0.27-0.9 s from killing the leader to the next BROADCAST.
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn killed_leader_is_replaced_within_a_second() {
     let mut took = Vec::new();
     for seed in 0..30 {
@@ -441,7 +441,7 @@ fn quorum_recovers_a_second_after_restart() {
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn ensemble_recovers_from_random_faults() {
     for seed in 0..6_u64 {
         let mut harness = Harness::new(seed, 3, writers(2));

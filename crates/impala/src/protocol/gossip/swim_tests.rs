@@ -61,7 +61,7 @@ fn first_probe(others: usize) -> (f64, f64) {
 /// The paper gives e / (e - 1) periods for synchronised probes; with random phases it is one
 /// period. Suspicion starts at the end of the probe's period.
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn detection_time_is_independent_of_cluster_size() {
     for count in [5, 12] {
         let detection_time = |seed| {
@@ -153,7 +153,7 @@ fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn dissemination_takes_logarithmic_rounds() {
     // With one target per round, sampling without replacement makes no difference.
     let never = s(1_000_000);

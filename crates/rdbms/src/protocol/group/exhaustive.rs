@@ -223,7 +223,7 @@ fn explore(start: World, seconds: u64) -> (usize, usize) {
 }
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn commit_survives_member_failure_and_two_lost_messages() {
     let mut world = World::new();
     assert!(world.propose(0) && world.propose(0) && !world.propose(1));

@@ -27,7 +27,7 @@ const TESTED_ELSEWHERE: [&str; 6] =
     ["HDFS-3725", "HDFS-3906", "HDFS-10659", "HDFS-13145", "HDFS-16659", "HDFS-16690"];
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn each_rule_of_the_quorum_journal_is_needed() {
     for bug in BUGS.iter().filter(|bug| !TESTED_ELSEWHERE.contains(&bug.name)) {
         assert!(ROWS.iter().any(|row| row.0 == bug.name), "{} has no row", bug.name);

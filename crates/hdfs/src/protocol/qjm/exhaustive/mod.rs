@@ -315,7 +315,7 @@ fn late_journal_can_finalize_recovery() {
 /// Combines two lost calls with two writer crashes. A journal may also crash between any two disk
 /// writes.
 #[test]
-#[ignore = "takes ten seconds"]
+#[ignore = "run by .ci/long protocols"]
 fn survives_two_losses_and_two_writer_crashes() {
     let mut kinds = vec![Loss::Request, Loss::Response];
     kinds.extend((0..6).map(|writes| Loss::Journal { writes }));

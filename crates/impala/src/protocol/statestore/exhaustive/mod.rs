@@ -98,7 +98,7 @@ fn pair_converges_after_any_two_crashes() {
 /// There is no quorum. A subscriber that re-registers with the statestored that then steps down
 /// keeps following it, because the other never changed role and sends no notification.
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn partition_causes_dual_active_and_stranded_subscribers() {
     let seen = OrdMap::from([(TWO_ACTIVE, 9_176), (TWO_CATALOGDS, 8_673), (NOT_CONVERGED, 8_151)]);
     assert_eq!(run_all_pairs(&crashes(), &partitions(), 0), (23_552, seen));

@@ -18,7 +18,7 @@ const FULL: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::DiskFull];
 const FULL_POWER: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::PowerLoss];
 
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn each_rule_of_zab_is_needed() {
     for (name, ablate, faults, count) in ROWS {
         let mut rules = Rules::V3_9;

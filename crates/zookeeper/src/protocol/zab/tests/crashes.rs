@@ -132,7 +132,7 @@ fn v3_9_survives_full_disk() {
 /// 3.8.4 is unsafe in three ways: the epoch is durable before its history, a follower may vote with
 /// a tree behind its log, and a dying log thread drops its queue.
 #[test]
-#[ignore = "slow; run by `.ci/long`"]
+#[ignore = "run by .ci/long protocols"]
 fn v3_8_4_loses_commits_on_election_crashes() {
     let [kill, power] = [TestFault::Kill as FaultFactory, TestFault::PowerLoss];
     crashes(Rules::V3_8_4, 20, 1, kill).assert_counts(1_675, &[(LOST, 3), (DIVERGED, 7)]);
