@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use hadr_scenario::internal::Request;
 use hadr_scenario::reader::read::tree_hash;
 use hadr_scenario::syntax::diagnostic::Sources;
 use hadr_scenario::syntax::plain_text::check_text;
 use hadr_scenario::syntax::source::{read_text, read_tree};
 use hadr_scenario::syntax::tree::read_toml;
-use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use hadr_scenario::{Disaster, Document, Scenario, Vocabulary, load};
 
 use crate::Error;
 use crate::files::Disk;
@@ -45,6 +46,33 @@ pub(crate) fn read_scenario(
              with `hadr run DESIGN --under DISASTER` or `hadr compare`"
         ))),
     }
+}
+
+/// Reads a design as the first release did, if that differs. It serves the disasters that do not
+/// apply to the present design.
+pub(crate) fn read_first_meaning(
+    path: &str,
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Option<Scenario> {
+    let request = Request { path, sets: &design_overrides(sets), reader: &Disk, vocabulary };
+    match request.load_first_meaning()?.loaded.document {
+        Document::Scenario(design) => Some(*design),
+        Document::Disaster(_) => None,
+    }
+}
+
+/// Applies a disaster to a design, or else to the result of `first_meaning`.
+pub(crate) fn apply_disaster(
+    design: &Scenario,
+    disaster: &Disaster,
+    vocabulary: &Vocabulary,
+    first_meaning: impl FnOnce() -> Option<Scenario>,
+) -> Result<Scenario, String> {
+    design.with_disaster(disaster, vocabulary).or_else(|reason| {
+        let applied = first_meaning().and_then(|it| it.with_disaster(disaster, vocabulary).ok());
+        applied.ok_or(reason)
+    })
 }
 
 /// Whether a `--set` argument changes the faults or their frequency.

@@ -6,6 +6,7 @@ mod members;
 
 use std::collections::BTreeSet;
 
+use hadr_scenario::syntax::diagnostic::distance;
 use include_dir::{Dir, include_dir};
 
 static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/scenarios");
@@ -170,15 +171,42 @@ pub(crate) fn read(path: &str) -> Option<&'static str> {
 ///
 /// Omits include-only files (`base.toml`) and the validation experiments.
 pub(crate) fn all() -> Vec<String> {
-    let mut others = Vec::new();
-    let mut folders = Vec::from_iter(SCENARIOS.dirs().filter(|dir| dir.path() != "fidelity"));
+    let others = files().into_iter().filter(|path| {
+        let is_in_folder =
+            path[PREFIX.len()..].split_once('/').is_some_and(|it| it.0 != "fidelity");
+        is_in_folder && path.ends_with(".toml") && !path.ends_with("/base.toml")
+    });
+    without_repeats(FAMILIES.iter().flat_map(Family::paths).chain(others))
+}
+
+/// The paths of all built-in files, sorted.
+pub(crate) fn files() -> Vec<String> {
+    let (mut files, mut folders) = (Vec::new(), vec![&SCENARIOS]);
     while let Some(folder) = folders.pop() {
         folders.extend(folder.dirs());
-        others.extend(folder.files().map(|file| format!("{PREFIX}{}", file.path().display())));
+        files.extend(folder.files().map(|file| format!("{PREFIX}{}", file.path().display())));
     }
-    others.retain(|path| path.ends_with(".toml") && !path.ends_with("/base.toml"));
-    others.sort();
-    without_repeats(FAMILIES.iter().flat_map(Family::paths).chain(others))
+    files.sort();
+    files
+}
+
+/// The next step for an unknown name: up to three files with a similar name, or else the list.
+pub(crate) fn suggestion(name: &str) -> String {
+    fn stem(path: &str) -> &str {
+        path.rsplit('/').next().unwrap_or(path).trim_end_matches(".toml")
+    }
+    let mut similar = Vec::from_iter(files().into_iter().filter_map(|path| {
+        let (wanted, known) = (stem(name), stem(&path));
+        let edits = (name.len() <= 200).then(|| distance(wanted, known))?;
+        let is_near = edits <= known.len() / 3 || 3 < wanted.len() && known.contains(wanted);
+        is_near.then(|| (edits, distance(name, &path), path.clone()))
+    }));
+    similar.sort();
+    let paths = Vec::from_iter(similar.into_iter().take(3).map(|(.., path)| path));
+    match paths.is_empty() {
+        true => "see `hadr list scenarios`".to_string(),
+        false => format!("did you mean {}?", paths.join(" or ")),
+    }
 }
 
 /// Expands the family names among the arguments of `hadr compare` into paths.

@@ -51,7 +51,7 @@ Exit status, for the cluster without the suggested changes:
 pub(super) struct AssessArgs {
     /// Configuration folders, archives or files, or a scenario [default: a bundled example]
     #[arg(value_name = "PATH")]
-    paths: Vec<String>,
+    pub(super) paths: Vec<String>,
 
     #[command(flatten)]
     targets: RecoveryTargetArgs,
@@ -63,7 +63,7 @@ pub(super) struct AssessArgs {
     upstream: UpstreamArgs,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Runs per failure
     #[arg(long, value_name = "N", default_value_t = 10, help_heading = "Reproduction",
@@ -116,6 +116,13 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     let inspection = inspection.map_err(|error| Failure::BadInput(error.to_string()));
     let inspection = args.ci.report_on_error(inspection, &title, reproduce.clone())?;
     guard::check_inputs().map_err(Failure::BadInput)?;
+    if inspection.source.import.is_some() && !args.output.style.quiet {
+        super::preflight::warn_about_quorums(
+            &title,
+            &inspection.scenario,
+            &Vocabulary::of(&registry),
+        );
+    }
 
     let bar = progress_bar(0, args.output.style.quiet);
     if let Ok(style) = ProgressStyle::with_template("{msg:24} {bar:30} {pos}/{len}, {elapsed}") {

@@ -51,13 +51,13 @@ Exit status:
 pub(super) struct CheckArgs {
     /// A scenario file, or configuration folders, archives (zip, tar, tar.gz) or files
     #[arg(value_name = "PATH")]
-    paths: Vec<String>,
+    pub(super) paths: Vec<String>,
 
     #[command(flatten)]
     upstream: UpstreamArgs,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Confirm each finding by simulating it with and without the suggested fix
     #[arg(long)]
@@ -68,7 +68,7 @@ pub(super) struct CheckArgs {
     format: CheckFormat,
 
     #[command(flatten)]
-    style: OutputStyle,
+    pub(super) style: OutputStyle,
 }
 
 /// The cluster being checked.

@@ -181,6 +181,15 @@ const EXAMPLES: &[(&str, &str)] = &[
   hadr list bugs --format json",
     ),
     (
+        "show",
+        r"
+  # Print a built-in design as it is written, with its comments
+  hadr show builtin/architectures/tuned-qjm.toml
+
+  # Save it as one self-contained file that you can edit
+  hadr show builtin/architectures/tuned-qjm.toml --resolved > mine.toml",
+    ),
+    (
         "schema",
         r"
   # Print the schema

@@ -135,7 +135,9 @@ pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
         Format::Text => {
             print(&columns::table(&table.rows));
             if args.topic.is_none() {
-                print(&format!("\nRun `{} list TOPIC` to see one of them.", program()));
+                let hadr = program();
+                print(&format!("\nRun `{hadr} list TOPIC` to see one of them."));
+                print(&format!("Run `{hadr} show NAME` to print a built-in file or a family."));
             }
         }
     }

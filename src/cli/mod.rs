@@ -24,12 +24,14 @@ mod locations;
 mod merge;
 mod output_list;
 mod outputs;
+mod preflight;
 mod replay;
 mod run;
 mod run_args;
 mod run_metrics;
 mod screening;
 mod sharding;
+mod show;
 mod sweep;
 mod trace;
 mod validate;
@@ -53,7 +55,7 @@ use crate::error::catch_panic;
 ///
 /// A scenario is a TOML file that describes a design (topology, configuration and workload) and the
 /// faults to inject. A disaster is a file that contains only faults. Paths that start with builtin/
-/// name files included in hadr; see `hadr list scenarios`.
+/// name files included in hadr; see `hadr list scenarios`, and print one with `hadr show`.
 #[derive(Parser)]
 #[command(name = "hadr", version, after_long_help = EXIT_STATUS)]
 struct Cli {
@@ -94,6 +96,7 @@ enum Command {
     Trace(trace::TraceArgs),
     Import(import::ImportArgs),
     List(list::ListArgs),
+    Show(show::ShowArgs),
     Schema(docs::SchemaArgs),
     Completions(docs::CompletionsArgs),
     Man(docs::ManArgs),
@@ -186,6 +189,7 @@ pub fn run(registry: Registry) -> ExitCode {
 
 fn dispatch(mut command: Command, registry: Registry) -> Outcome {
     outputs::prepare(&command, &registry)?;
+    preflight::run(&command, &registry)?;
     sharding::capture_sources(&mut command, &registry);
     let Some((args, is_quiet)) = cache_args(&mut command) else {
         return execute(command, registry);
@@ -229,6 +233,7 @@ fn execute(command: Command, registry: Registry) -> Outcome {
         Command::Trace(args) => trace::run(&args, registry),
         Command::Import(args) => import::run(&args, &registry),
         Command::List(args) => list::run(&args, &registry),
+        Command::Show(args) => show::run(&args, &registry),
         Command::Schema(args) => docs::schema(&args, &registry),
         Command::Completions(args) => docs::completions(&args),
         Command::Man(args) => docs::man(&args),

@@ -80,6 +80,7 @@ impl Outputs {
             | Command::Replay(_)
             | Command::Check(_)
             | Command::List(_)
+            | Command::Show(_)
             | Command::Schema(_)
             | Command::Completions(_)
             | Command::Man(_) => {}

@@ -45,7 +45,7 @@ pub(super) struct RunArgs {
     pub(super) out: Option<PathBuf>,
 
     #[command(flatten)]
-    output: OutputArgs,
+    pub(super) output: OutputArgs,
 
     #[command(flatten)]
     pub(super) metrics: MetricsArgs,

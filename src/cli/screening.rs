@@ -18,7 +18,7 @@ use super::common::print_stderr;
 use super::compare::CompareArgs;
 use crate::compare::grid::{Design, Grid};
 use crate::files::Disk;
-use crate::load::{design_overrides, read_scenario};
+use crate::load::{apply_disaster, design_overrides, read_first_meaning, read_scenario};
 use crate::report::compare::page::Screened;
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
@@ -123,8 +123,10 @@ fn screen_design(
         let mut all =
             if disaster.is_some() { design_overrides(&design.sets) } else { design.sets.clone() };
         all.extend_from_slice(sets);
+        let first = || read_first_meaning(&design.file, &all, &vocabulary);
         let design = Arc::unwrap_or_clone(read_scenario(&design.file, &all, &vocabulary)?);
-        let combined = disaster.map(|disaster| design.with_disaster(disaster, &vocabulary));
+        let combined =
+            disaster.map(|disaster| apply_disaster(&design, disaster, &vocabulary, first));
         combined.unwrap_or(Ok(design)).map_err(Failure::BadInput)
     };
     let parameters =

@@ -28,7 +28,7 @@ use crate::checkpoint::{Checkpoint, input_hash};
 use crate::command_line::{program, quoted, redact_value};
 use crate::compare::replicate::RUNS_MAX;
 use crate::files::write_files;
-use crate::load::{is_disaster_override, read};
+use crate::load::{apply_disaster, is_disaster_override, read, read_first_meaning};
 use crate::report;
 use crate::report::hypothetical::Hypothetical;
 
@@ -57,7 +57,7 @@ pub(super) struct SweepArgs {
     pub(super) screen: bool,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Runs per parameter combination; with --screen, the number of Morris trajectories
     #[arg(long, value_name = "N", default_value_t = 20, help_heading = "Reproduction",
@@ -135,7 +135,7 @@ impl SweepArgs {
             let sets = if is_alone { [&others[..], &faults].concat() } else { others.clone() };
             match read(file, &[], vocabulary)? {
                 Document::Scenario(_) => match read(file, &sets, vocabulary)? {
-                    Document::Scenario(scenario) => design = Some(*scenario),
+                    Document::Scenario(scenario) => design = Some((*scenario, file)),
                     Document::Disaster(_) => {}
                 },
                 Document::Disaster(_) => {
@@ -145,11 +145,12 @@ impl SweepArgs {
                 }
             }
         }
-        let design =
+        let (design, file) =
             design.ok_or_else(|| bad("no design given; one file must have a [topology]"))?;
         match disaster {
             Some(disaster) => {
-                design.with_disaster(&disaster, vocabulary).map_err(|reason| bad(&reason))
+                let first = || read_first_meaning(file, &others, vocabulary);
+                apply_disaster(&design, &disaster, vocabulary, first).map_err(|reason| bad(&reason))
             }
             None if self.files.len() == 2 => {
                 Err(bad("both files are designs; use `hadr compare` to compare designs"))

@@ -44,7 +44,7 @@ enum TraceFormat {
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
-    which: RunSpecArgs,
+    pub(super) which: RunSpecArgs,
 
     /// Show only this process, or all processes with this role (repeatable)
     #[arg(long = "process", value_name = "NAME", help_heading = "Filter")]

@@ -43,10 +43,10 @@ pub(super) struct ValidateArgs {
     /// Scenario that models the drill; for several measurement files, a directory with NAME.toml
     /// for each NAME.csv or NAME.jsonl
     #[arg(long, value_name = "FILE")]
-    scenario: String,
+    pub(super) scenario: String,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Simulated runs per scenario
     #[arg(long, value_name = "N", default_value_t = 300, help_heading = "Reproduction",

@@ -16,7 +16,9 @@ use super::spec::CompareSpec;
 use crate::Error;
 use crate::checkpoint::{Checkpoint, input_hash};
 use crate::command_line::{program, quoted};
-use crate::load::{has_faults, read, read_design_or_disaster, read_scenario};
+use crate::load::{
+    apply_disaster, has_faults, read, read_design_or_disaster, read_first_meaning, read_scenario,
+};
 use crate::stored::snapshot::Snapshot;
 
 /// The name given to the `--baseline` design.
@@ -47,6 +49,20 @@ pub(crate) struct Design {
 }
 
 impl Design {
+    /// The design of this name in the first release, unless it is compared under its present name.
+    fn first_meaning(
+        &self,
+        spec: &CompareSpec,
+        all: &[Design],
+        vocabulary: &Vocabulary,
+    ) -> Option<Scenario> {
+        let mut first = read_first_meaning(&self.file, &self.sets, vocabulary)?;
+        spec.mode.apply(&mut first);
+        let Scenario { name, objectives, .. } = self.scenario.clone();
+        let is_compared = all.iter().any(|design| design.scenario.hash == first.hash);
+        (!is_compared).then_some(Scenario { name, objectives, ..first })
+    }
+
     /// The command that reproduces a run, without the seed.
     pub(crate) fn command(&self, under: Option<&str>) -> String {
         let mut argv = vec![program(), "run", &self.file];
@@ -126,16 +142,20 @@ impl Grid {
             // Only a warning: objectives may target fault-free operation.
             warning = Some(message);
         }
+        let first_meaning = |design: &Design| design.first_meaning(spec, &designs, &vocabulary);
+        let firsts = Vec::from_iter(designs.iter().map(first_meaning));
         for (disaster, file) in &disasters {
             let (mut refusal, mut is_accepted) = (None, false);
-            for design in designs.iter().filter(is_architecture) {
+            for (design, first) in designs.iter().zip(&firsts).filter(|(it, _)| is_architecture(it))
+            {
                 let under =
-                    design.scenario.with_disaster(disaster, &vocabulary).and_then(|scenario| {
-                        check_commands(&scenario, registry)
-                            .inspect_err(|reason| refusal = Some(reason.clone()))?;
-                        is_accepted = true;
-                        Ok(scenario)
-                    });
+                    apply_disaster(&design.scenario, disaster, &vocabulary, || first.clone())
+                        .and_then(|scenario| {
+                            check_commands(&scenario, registry)
+                                .inspect_err(|reason| refusal = Some(reason.clone()))?;
+                            is_accepted = true;
+                            Ok(scenario)
+                        });
                 add(design, (disaster.name.as_str(), disaster.every), under);
                 commands.push(design.command(Some(file)));
             }

@@ -88,7 +88,7 @@ fn read_stream(path: &Path) -> Result<Vec<u8>, String> {
 fn explain_missing(path: &str, error: &std::io::Error) -> String {
     let similar = format!("builtin/{}", path.rsplit("scenarios/").next().unwrap_or(path));
     if path.starts_with("builtin/") {
-        "no such built-in file; see `hadr list scenarios`".to_string()
+        format!("no such built-in file; {}", builtin::suggestion(path))
     } else if builtin::read(&similar).is_some() {
         format!("{error}; did you mean {similar}?")
     } else {

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use hadr_scenario::Vocabulary;
+use hadr_scenario::internal::{FirstMeaning, first_meaning_name};
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::resolve::resolve;
 use hadr_scenario::syntax::source::{parse_file_override, read_text};
@@ -58,6 +59,13 @@ impl Snapshot {
         for path in scenarios.into_iter().map(String::as_str).chain(merged) {
             if let Ok(document) = resolve(path, &Disk, &mut redactor, vocabulary) {
                 files.insert(path.to_string(), document);
+            }
+            let first = FirstMeaning::of(&Disk);
+            if resolve(path, &first, &mut Redactor::default(), vocabulary).is_ok()
+                && first.differs()
+                && let Ok(document) = resolve(path, &first, &mut redactor, vocabulary)
+            {
+                files.insert(first_meaning_name(path), document);
             }
         }
         for path in ["--prices", "--hazards"].iter().flat_map(|flag| flag_values(command, flag)) {

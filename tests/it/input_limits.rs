@@ -45,3 +45,27 @@ fn path_of_the_checkout_suggests_the_builtin_file() {
     let hint = "did you mean builtin/fuzz/zookeeper.toml?";
     design_and_disaster().expect("run scenarios/fuzz/zookeeper.toml", 2, hint);
 }
+
+#[test]
+fn absurd_quorum_is_a_finding_and_an_early_warning() {
+    let folder = design_and_disaster();
+    let group = "database=27 --set config.mysql.group_replication_group_name=g";
+    let others = ["zookeeper", "journalnode", "etcd", "kafka-controller", "kudu-master"];
+    let others = others.into_iter().chain(["pbft-replica", "redis-sentinel", "elasticsearch"]);
+    for set in others.map(|role| format!("{role}=27")).chain([group.to_string()]) {
+        let (_, text) = folder.run(&format!("check a.toml --set topology.roles.{set}"));
+        assert!(text.contains("voters/too-many"), "{set}: {text}");
+    }
+    for set in [
+        "zookeeper=25",
+        "database=27",
+        "elasticsearch=27 --set override.elasticsearch.node.roles=data",
+    ] {
+        let (_, text) = folder.run(&format!("check a.toml --set topology.roles.{set}"));
+        assert!(!text.contains("voters"), "{set}: {text}");
+    }
+    // The warning precedes the error of the model.
+    let (status, text) = folder.run("run a.toml --set topology.roles.etcd=100");
+    assert!(text.starts_with("warning: a.toml: the etcd quorum has 100 voters"), "{text}");
+    assert!(status == 2 && text.contains("at most 99"), "{text}");
+}

@@ -11,6 +11,7 @@ pub mod design;
 mod family;
 pub mod finding;
 mod fixes;
+pub mod internal;
 mod observed;
 pub mod reproduction;
 mod rules;

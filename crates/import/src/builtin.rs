@@ -67,7 +67,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     let servers = Some(servers).filter(|servers| !servers.is_empty() || is_standalone);
     cluster.has_zoo_cfg = !zoo.is_empty();
     if stack.is_empty() && !has_others || has_hadoop || cluster.has_zoo_cfg {
-        let routers = crate::routers::Routers::find(&mut keys)?;
+        let routers = crate::routers::Routers::find(&mut keys);
         let hdfs = if has_hadoop { &mut keys } else { &mut Default::default() };
         cluster = derive(cluster, hdfs, servers, table)?;
         if let Some(routers) = routers {

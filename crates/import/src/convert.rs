@@ -4,6 +4,9 @@ use std::mem::take;
 
 use hadr_core::engine::config::{Key, Value};
 use hadr_hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
+use hadr_scenario::internal::{
+    NEVER, SettingScope, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+};
 use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::Redactor;
@@ -15,7 +18,6 @@ use hadr_scenario::vocabulary::Vocabulary;
 use crate::cluster::{Cluster, NAMENODE};
 use crate::datanodes::{TOPOLOGY_SCRIPT, has_mapping_class};
 use crate::display::one_line;
-use crate::hive;
 use crate::hosts::HostTable;
 use crate::importer::Draft;
 use crate::inputs::Inputs;
@@ -26,24 +28,6 @@ use crate::secrets::{REDACTED, printable_value, unused_value};
 use crate::write::{ImportedSection, ScenarioWriter};
 use crate::zoo_cfg::scenario_value;
 
-/// The largest value of a duration option, in that option's unit.
-const NEVER: u64 = u32::MAX as u64;
-/// Durations that Hadoop allows to be negative, as (key, equivalent value, effect). See
-/// `EditLogTailer`, `ipc.Client.getRpcTimeout` and `ObserverReadProxyProvider`.
-const NEGATIVE: &[(&str, u64, &str)] = &[
-    (AUTO_MSYNC, NEVER, "clients call msync once"),
-    (
-        "dfs.client.failover.observer.probe.retry.period",
-        0,
-        "clients probe for an observer on every read",
-    ),
-    ("dfs.ha.log-roll.period", NEVER, "the standby never triggers an edit log roll"),
-    ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
-    ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
-    ("dfs.federation.router.observer.state.id.refresh.period", NEVER, "routers never refresh it"),
-    ("dfs.federation.router.store.membership.expiration", 0, "registrations never expire"),
-    ("dfs.federation.router.health.monitor.timeout", 0, "polls have no timeout"),
-];
 /// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
 const SERVERS: &str = "hadr.zkfc.servers";
 
@@ -241,7 +225,8 @@ impl Converter<'_> {
     ) -> Result<bool, SpannedError> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
             let Some(found) = find(&keys.rows, name) else { continue };
-            if set.is_blank && (found.key.is_span() || found.key.expected() == u64::EXPECTED) {
+            let is_number = found.key.is_span() || found.key.expected() == u64::EXPECTED;
+            if set.is_blank && is_number && !self.was_unused(keys, found.key) {
                 let error = SpannedError::at(
                     set.place,
                     format!("{name}: expected a number, found only whitespace"),
@@ -276,16 +261,17 @@ impl Converter<'_> {
                 self.notes.push((set.place, note));
             }
             let value = match (family, found.key.is_span()) {
-                ("hive", true) => hive::normalize_duration(found.key.name(), &set.value),
+                ("hive", true) => normalize_hive_duration(found.key.name(), &set.value),
                 (_, true) => set.value.to_lowercase(), // `getTimeDurationHelper`
                 (_, false) => set.value.clone(),
             };
             let value = self.replace_negative(found.key, set).unwrap_or(value);
             // A suffixed key hides the unsuffixed one even if its value is invalid.
             let default = || Some(found.key.stock_text(found.key.profiles().pop()?));
-            let hiding = || default().filter(|_| found.name != found.key.name());
+            let hides = found.name != found.key.name() && found.key.expected() == bool::EXPECTED;
+            let hiding = || default().filter(|_| hides);
             if let Some(value) =
-                self.validate(found.key, name, (&value, set.place))?.or_else(hiding)
+                self.validate((keys, found.key), name, (&value, set.place))?.or_else(hiding)
             {
                 keys.add(found.name, value, set.place);
             }
@@ -296,8 +282,7 @@ impl Converter<'_> {
 
     /// The equivalent of a negative value, where upstream defines one.
     fn replace_negative(&mut self, key: &dyn Key, set: &ResolvedProperty) -> Option<String> {
-        let (name, value, meaning) = NEGATIVE.iter().find(|row| row.0 == key.name())?;
-        key.check(set.value.strip_prefix('-')?).ok()?;
+        let (name, (value, meaning)) = (key.name(), negative_equivalent(key, &set.value)?);
         self.notes
             .push((set.place, format!("{name} is negative, so {meaning}; imported as {value}")));
         Some(value.to_string())
@@ -355,7 +340,7 @@ impl Converter<'_> {
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
             let Some(found) = find(&keys.rows, name) else { continue };
             if let Some(value) = scenario_value(line)
-                && let Some(value) = self.validate(found.key, name, (value, line.place))?
+                && let Some(value) = self.validate((keys, found.key), name, (value, line.place))?
             {
                 keys.add(found.name, value, line.place);
             }
@@ -403,7 +388,7 @@ impl Converter<'_> {
                     [off, on].into_iter().find(same).unwrap_or_else(|| line.value.clone())
                 }
             };
-            if let Some(value) = self.validate(found.key, name, (&value, line.place))? {
+            if let Some(value) = self.validate((keys, found.key), name, (&value, line.place))? {
                 if let Some(before) = keys.conflicting_position(&found.name, &value, line.place) {
                     let other = self.sources.name(before.source);
                     let note = format!(
@@ -418,10 +403,16 @@ impl Converter<'_> {
         Ok(false)
     }
 
-    /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset.
+    /// Whether an earlier release listed the key as unused, and so accepted any value.
+    fn was_unused(&self, section: &ImportedSection, key: &dyn Key) -> bool {
+        SettingScope::Section(section.section).predates(&[key.name()], self.vocabulary)
+    }
+
+    /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset, and
+    /// for an invalid value that an earlier release accepted.
     fn validate(
         &mut self,
-        key: &dyn Key,
+        (section, key): (&ImportedSection, &dyn Key),
         name: &str,
         (value, place): (&str, SourcePos),
     ) -> Result<Option<String>, SpannedError> {
@@ -435,6 +426,15 @@ impl Converter<'_> {
                 let note = format!("{name} is neither true nor false; using the default");
                 self.notes.push((place, note));
                 Ok(None)
+            }
+            Err(_) if self.was_unused(section, key) => {
+                let equivalent = upstream_equivalent(section.family, key, value);
+                let note = match &equivalent {
+                    Some(value) => format!("{name} is imported as {value}"),
+                    None => format!("ignoring {name}: this value is not modelled"),
+                };
+                self.notes.push((place, note));
+                Ok(equivalent)
             }
             Err(_) if value.contains("${") => {
                 let message = format!(

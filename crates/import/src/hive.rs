@@ -121,29 +121,6 @@ fn servers_of(url: &str) -> Option<(&str, Vec<String>)> {
     Some((product, list(servers)))
 }
 
-/// The only modelled key whose default unit is days.
-const IN_DAYS: &str = "metastore.repl.event.db.listener.timetolive";
-
-/// Converts a Hive duration to Hadoop's syntax, which has fewer unit spellings
-/// (`MetastoreConf.convertTimeStr`).
-pub(super) fn normalize_duration(key: &str, text: &str) -> String {
-    const UNITS: [(&str, &str); 7] = [
-        ("day", "d"),
-        ("hour", "h"),
-        ("min", "m"),
-        ("sec", "s"),
-        ("msec", "ms"),
-        ("usec", "us"),
-        ("nsec", "ns"),
-    ];
-    let text = text.to_lowercase();
-    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
-    let unit = if unit == "l" { "" } else { unit }; // Old templates have Java literals: `5000L`.
-    let unit = if unit.is_empty() && key == IN_DAYS { "d" } else { unit };
-    let short = UNITS.iter().find(|(long, _)| unit.starts_with(long));
-    format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))
-}
-
 /// The socket read timeout in a JDBC URL, or `None` if it is unlimited.
 pub fn read_timeout(url: &str) -> Option<SimDuration> {
     let driver = Driver::read(url, SimDuration::MAX).ok()?;
@@ -226,7 +203,7 @@ impl ClusterBuilder<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::{normalize_duration, servers_of};
+    use super::servers_of;
 
     #[test]
     fn parses_jdbc_url_servers() {
@@ -235,16 +212,5 @@ mod tests {
         let old = servers_of("jdbc:postgresql://pg/metastore");
         assert_eq!(old, Some(("postgresql", vec!["pg".to_string()])));
         assert_eq!(servers_of("jdbc:derby:;databaseName=metastore_db;create=true"), None);
-    }
-
-    #[test]
-    fn normalizes_hive_duration_units() {
-        let read = ["600sec", "600S", "1hour", "5 minutes", "20msec", "7", "3weeks"]
-            .map(|text| normalize_duration("", text));
-        assert_eq!(read, ["600s", "600s", "1h", "5m", "20ms", "7", "3weeks"]);
-        assert_eq!(
-            ["10", "10s"].map(|text| normalize_duration(super::IN_DAYS, text)),
-            ["10d", "10s"]
-        );
     }
 }

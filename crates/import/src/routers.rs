@@ -49,38 +49,43 @@ fn assume(keys: &mut Resources, name: &str, value: &str, place: SourcePos) {
     keys.properties.insert(name, set);
 }
 
+/// Drops a setting that cannot be parsed. The first release ignored it, so it is no error.
+fn ignore(keys: &mut Resources, name: &str, expected: &str) {
+    if let Some(set) = keys.properties.remove(name) {
+        keys.notes.push((set.place, format!("ignoring {name}: expected {expected}")));
+    }
+}
+
 /// The NameNode ids in the monitor list, by nameservice.
-fn monitored(keys: &Resources) -> Result<BTreeMap<String, BTreeSet<String>>, SpannedError> {
+fn monitored(keys: &mut Resources) -> BTreeMap<String, BTreeSet<String>> {
     let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let is_id = |id: &str| {
         !id.is_empty() && id.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
     };
-    for (number, entry) in (1..).zip(items(keys, MONITORED)) {
+    for entry in items(keys, MONITORED) {
         if !entry.splitn(2, '.').all(is_id) {
-            let message = format!("{MONITORED}: entry {number} does not name a NameNode");
-            return Err(SpannedError::at(keys.place(MONITORED).unwrap_or_default(), message)
-                .hint("expected NAMESERVICE.NAMENODE, separated by commas: ns1.nn1,ns1.nn2"));
+            ignore(keys, MONITORED, "NAMESERVICE.NAMENODE, separated by commas: ns1.nn1,ns1.nn2");
+            return BTreeMap::new();
         }
         let mut parts = entry.split('.').map(str::to_string);
         services.entry(parts.next().unwrap_or_default()).or_default().extend(parts);
     }
-    Ok(services)
+    services
 }
 
 impl Routers {
     /// Looks for router settings. Hides the routers' nameservice until [`Routers::add`], so that
     /// they are not imported as NameNodes.
-    pub(crate) fn find(keys: &mut Resources) -> Result<Option<Routers>, SpannedError> {
+    pub(crate) fn find(keys: &mut Resources) -> Option<Routers> {
         let own = keys.properties.iter().filter(|(name, _)| name.starts_with(PREFIX));
-        let Some(place) = own.map(|(_, set)| set.place).min() else { return Ok(None) };
-        let monitored = monitored(keys)?;
-        let port_of = |key: &str| host_and_port(&keys.scoped(key, &[])?.value).1;
-        if let Some(set) = keys.scoped(ADDRESS, &[]).filter(|set| !set.value.contains("${"))
-            && port_of(ADDRESS).is_some_and(|port| port.parse::<u16>().is_err())
-        {
-            return Err(SpannedError::at(set.place, format!("{ADDRESS}: invalid port"))
-                .hint("expected HOST:PORT, such as 0.0.0.0:8888"));
+        let place = own.map(|(_, set)| set.place).min()?;
+        let monitored = monitored(keys);
+        let address = keys.scoped(ADDRESS, &[]).filter(|set| !set.value.contains("${"));
+        let port = address.and_then(|set| host_and_port(&set.value).1);
+        if port.is_some_and(|port| port.parse::<u16>().is_err()) {
+            ignore(keys, ADDRESS, "HOST:PORT, such as 0.0.0.0:8888");
         }
+        let port_of = |key: &str| host_and_port(&keys.scoped(key, &[])?.value).1;
         let port = port_of(ADDRESS).unwrap_or("8888");
         let mut names = items(keys, NAMESERVICES);
         let internal = items(keys, "dfs.internal.nameservices");
@@ -104,7 +109,7 @@ impl Routers {
             add_placeholder_namenodes(keys, monitored, place);
             listed = None;
         }
-        Ok(Some(Routers { place, nameservice, listed, has_placeholder_namenodes }))
+        Some(Routers { place, nameservice, listed, has_placeholder_namenodes })
     }
 
     pub(crate) fn add(

@@ -1,5 +1,11 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
+pub use crate::reader::request::{Reading, Request};
+pub use crate::reader::upstream_values::{
+    NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+};
+pub use crate::releases::later_keys::SettingScope;
+pub use crate::releases::repurposed::{FIRST_MEANING_NOTE, FirstMeaning, first_meaning_name};
 use crate::{Scenario, recovery};
 
 /// Removes the data volumes and recovery times, which change no simulated event.

@@ -23,6 +23,7 @@ pub mod reader;
 pub mod recovery;
 #[doc(hidden)]
 pub mod redact;
+mod releases;
 #[doc(hidden)]
 pub mod serialize;
 mod shrink;

@@ -44,7 +44,7 @@ pub(super) struct ReplayArgs {
     /// One run.json or manifest.json, or any number of findings, scenarios with `[expect]`, and
     /// directories that contain them
     #[arg(required = true, value_name = "FILE")]
-    files: Vec<String>,
+    pub(super) files: Vec<String>,
 
     /// Number of other fault timings to try when a finding no longer reproduces; 0 disables this
     #[arg(long, value_name = "N", default_value_t = 256)]

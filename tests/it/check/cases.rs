@@ -149,6 +149,7 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ("kafka/misspelt-key", Case::Kafka("min.insync.replica=2")),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
+    ("voters/too-many", Set(BASE, &["topology.roles.zookeeper=27"])),
     ("yarn/ha-disabled", Lines(&["yarn.resourcemanager.ha.rm-ids = a,b"])),
     ("yarn/ha-incomplete", Lines(&[YARN_HA])),
     ("yarn/work-not-preserved", Set("scenarios/cases/yarn/work-not-preserved.toml", &[])),

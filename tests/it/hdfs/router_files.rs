@@ -39,11 +39,13 @@ fn imports_router_file_alone() {
 }
 
 #[test]
-fn locates_invalid_router_settings() {
+fn ignores_and_locates_invalid_router_settings() {
     let folder = Folder::new();
     for setting in ["monitor.namenode=a.b;a.c", "rpc-address=r:x", "cache.ttl=x", "handler.count=0"]
     {
         folder.file("r.xml", &site(&format!("dfs.federation.router.{setting}")));
-        folder.expect("import --hdfs-rbf-site r.xml", 2, "r.xml:2");
+        let (key, _) = setting.split_once('=').unwrap();
+        let note = format!("r.xml:2: ignoring dfs.federation.router.{key}");
+        folder.expect("import --hdfs-rbf-site r.xml", 0, &note);
     }
 }

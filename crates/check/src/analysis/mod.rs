@@ -11,4 +11,5 @@ pub(crate) mod failure_domains;
 pub(crate) mod fencing;
 pub(crate) mod names;
 pub(crate) mod quorum;
+pub(crate) mod quorum_size;
 pub(crate) mod timeouts;

@@ -188,6 +188,15 @@ fn timeouts(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
 }
 
 fn locked_out(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    // The reader ignores an invalid ACL, so a simulation would not show the failure.
+    let names = [service.suffixed(ZOOKEEPER_ACL.name), ZOOKEEPER_ACL.name.to_string()];
+    let is_ignored = |name: &&String| design.scenario.settings.ignored().any(|it| it == *name);
+    if let Some(name) = names.iter().find(is_ignored).filter(|_| service.automatic) {
+        return Some(Finding::missing(&LOCKED_OUT, design.first_of(&[name])).explain(
+            "The failover controller cannot parse the ACL and exits.",
+            "In ha.zookeeper.acl, write each entry as scheme:id:permissions, as in sasl:nn:rwcda.",
+        ));
+    }
     let has_kdc = design.of_role(KDC).next().is_some();
     let zkfc = design.of_role("zkfc").filter(|zkfc| zkfc.group.as_deref() == service.name).find(
         |zkfc| {

@@ -1,4 +1,4 @@
-//! Rules for the size and fault tolerance of the JournalNode and ZooKeeper quorums.
+//! Rules for the size and fault tolerance of quorums, mainly of JournalNodes and ZooKeeper.
 //!
 //! Based on Hadoop's `AsyncLoggerSet.getMajoritySize`, and ZooKeeper's `QuorumMaj` and
 //! `QuorumHierarchical`.
@@ -15,6 +15,7 @@ use crate::analysis::ensemble::{
 };
 use crate::analysis::fencing;
 use crate::analysis::quorum::Quorum;
+use crate::analysis::quorum_size::{OversizedQuorum, VOTERS_MAX, oversized_quorums};
 use crate::design::{Design, Nameservice, Origin};
 use crate::family::Family;
 use crate::finding::{Finding, Rule, Severity};
@@ -75,10 +76,17 @@ const LISTED_TWICE: Rule = Rule {
     title: "a server is listed twice",
     because: "a repeated address adds no redundancy, and usually stands in place of another server",
 };
+const TOO_MANY: Rule = Rule {
+    id: "voters/too-many",
+    severity: Severity::Warning,
+    title: "a quorum has more than 25 voters",
+    because: "each decision waits for a majority, so every voter adds traffic and latency; \
+              production quorums have three to nine",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "voters",
-    about: "size and fault tolerance of the JournalNode and ZooKeeper quorums",
+    about: "size and fault tolerance of quorums",
     rules: &[
         &JOURNALS_FEW,
         &JOURNALS_EVEN,
@@ -88,6 +96,7 @@ pub(super) const FAMILY: Family = Family {
         &WEIGHTS,
         &ORACLE,
         &LISTED_TWICE,
+        &TOO_MANY,
     ],
     find,
 };
@@ -119,7 +128,21 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let counted =
         ensembles.filter(|(_, all)| is_simple_majority || is_in_separate_ensemble(all[0]));
     found.extend(counted.filter_map(|(_, all)| servers(design, &services, &all)));
+    let oversized = oversized_quorums(design.scenario, design.words);
+    found.extend(oversized.iter().map(|quorum| too_many(design, quorum)));
     found
+}
+
+fn too_many(design: &Design<'_>, quorum: &OversizedQuorum<'_>) -> Finding {
+    let fix = match quorum.role {
+        "elasticsearch" => "Keep master in node.roles on three or five nodes only.",
+        "pbft-replica" => "Run four or seven replicas.",
+        _ => "Run three or five voters.",
+    };
+    Finding::about(&TOO_MANY, design.first_of(&[quorum.role])).explain(
+        format!("Elections and commits are slow, and so is the simulation, because {quorum}."),
+        fix,
+    )
 }
 
 fn listed_twice(list: &RawSetting, default_port: &str) -> Option<Finding> {
@@ -165,9 +188,14 @@ fn oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> Finding {
     })
 }
 
+/// Whether one more voter, or two, would tolerate another failure in a quorum of sensible size.
+fn is_badly_sized(voters: usize) -> bool {
+    (1..=VOTERS_MAX).contains(&voters) && (voters == 1 || voters.is_multiple_of(2))
+}
+
 fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let count = service.journals.len();
-    if service.filer.is_some() || count == 0 || (count % 2 == 1 && 1 < count) {
+    if service.filer.is_some() || !is_badly_sized(count) {
         return None;
     }
     let setting = design.first_of(&[&service.suffixed(SHARED), SHARED, JOURNALNODE]);
@@ -217,7 +245,7 @@ fn servers(
     let uses = |service: &&Nameservice<'_>| service.automatic && service.servers == servers;
     let service = services.iter().find(uses);
     let zookeeper_only = design.of_role("namenode").next().is_none();
-    if count == 0 || (count % 2 == 1 && 1 < count) || !(zookeeper_only || service.is_some()) {
+    if !is_badly_sized(count) || !(zookeeper_only || service.is_some()) {
         return None;
     }
     let listed = || design.all_of("server").filter(|_| !is_in_separate_ensemble(servers[0]));

@@ -141,6 +141,11 @@ const TOPOLOGY: &[Field] = &[
         ),
         "number of processes per role; each gets its own host unless the role is co-located",
     ),
+    Field::optional(
+        "remove",
+        Shape::Either(&[Shape::Name(Names::Role), Shape::List(&Shape::Name(Names::Role))]),
+        "inherited roles to remove, with their processes, placements and overrides",
+    ),
     Field::optional("site", Shape::List(&Shape::Table(SITE)), "data centres and their racks"),
     Field::optional("host", Shape::List(&Shape::Table(HOST)), "named hosts and their processes"),
     Field::optional(

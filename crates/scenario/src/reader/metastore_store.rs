@@ -1,11 +1,11 @@
 //! Reads where the Metastore keeps its rows, and rejects what that store cannot do.
 
 use super::fields::Fields;
-use crate::model::{Scenario, Topology};
+use crate::model::{ProcessSpec, Scenario, Topology};
 use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
-const KEY: &str = "hadr.metastore.store";
+pub(super) const KEY: &str = "hadr.metastore.store";
 const ELECTION: &str = "metastore.housekeeping.leader.election";
 const COMPACTOR: &str = "hive-compactor";
 const SECTION: &str = "hive";
@@ -64,15 +64,24 @@ pub(super) fn suggest_store(error: SpannedError, needs: &str, topology: &Topolog
     }
 }
 
+/// Whether `name` is no store, in a topology that offers no choice of store anyway.
+pub(super) fn is_meaningless(name: &str, processes: &[ProcessSpec]) -> bool {
+    let is_server = |process: &ProcessSpec| STORES.iter().any(|it| it.server == process.role);
+    name != DATABASE && RowStore::named(name).is_none() && !processes.iter().any(is_server)
+}
+
 pub(super) fn read_store(
     root: &Node,
     topology: &Topology,
 ) -> Result<Option<RowStore>, SpannedError> {
-    if let Some(node) = overrides(root, KEY).next() {
+    // `read_settings` reports the other values.
+    let counts =
+        |node: &&Node| !is_meaningless(&node.scalar().unwrap_or_default(), &topology.processes);
+    if let Some(node) = overrides(root, KEY).find(counts) {
         let error = SpannedError::at(node.place, format!("{KEY} applies to all Metastores"));
         return Err(error.hint("set it in [config.hive]"));
     }
-    let Some(node) = setting(root, KEY) else { return Ok(None) };
+    let Some(node) = setting(root, KEY).filter(counts) else { return Ok(None) };
     let name = node.scalar().unwrap_or_default();
     if name == DATABASE {
         return Ok(None);

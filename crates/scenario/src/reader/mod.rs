@@ -10,8 +10,11 @@ pub(super) mod plan;
 pub mod raw_settings;
 pub mod read;
 mod recovery;
+mod removed_roles;
+pub(super) mod request;
 mod runbook;
 #[doc(hidden)]
 pub mod settings;
 pub(super) mod suffix;
 pub(super) mod topology;
+pub(super) mod upstream_values;

@@ -13,12 +13,12 @@ use super::bounds::{read_bound, read_measure, read_objective};
 use super::fields::Fields;
 use super::metastore_store::{RowStore, read_store, suggest_store};
 use super::plan::PlanReader;
-use super::raw_settings::{RawSetting, collect_settings};
+use super::raw_settings::RawSetting;
 use super::recovery::read_recovery;
+use super::request::Request;
 use super::runbook::read_runbook;
 use super::settings::{UnusedKey, read_settings};
 use super::topology::TopologyBuilder;
-use crate::aliases::standard_name;
 use crate::definition::format::ROOT;
 use crate::definition::shape::Shape;
 use crate::disk_space::read_disk_space;
@@ -27,8 +27,8 @@ use crate::model::{
     Scenario, Topology,
 };
 use crate::redact::Redactor;
-use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
-use crate::syntax::source::{FileReader, SET_SOURCE, read_tree};
+use crate::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError, shortened};
+use crate::syntax::source::FileReader;
 use crate::syntax::spelling::Spelling;
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
@@ -81,45 +81,10 @@ pub fn load(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Loaded, Diagnostic> {
-    let mut sources = Sources::default();
-    let root = read_tree(path, sets, reader, &mut sources)?;
-    let stem = path.rsplit('/').next().unwrap_or(path);
-    let stem = stem.rsplit_once('.').map_or(stem, |(stem, _)| stem);
-    let (document, mut unused) =
-        read_root(&root, stem, vocabulary).map_err(|error| sources.diagnostic(error))?;
-    // Unmodelled keys are normal in a file, but a key given with `--set` is expected to have an
-    // effect.
-    let is_from_cli = |place: SourcePos| sources.name(place.source) == SET_SOURCE;
-    let is_overridden_by_cli =
-        |key: &UnusedKey| key.overridden_by.is_some_and(|(_, place)| is_from_cli(place));
-    unused.retain(|key| !is_overridden_by_cli(key));
-    if let Some(UnusedKey { key, place, overridden_by: overruled_by }) =
-        unused.iter().find(|key| is_from_cli(key.place))
-    {
-        let message = format!(
-            "no model uses the key \"{}\", so setting it has no effect",
-            shortened(standard_name("keys", key))
-        );
-        let hint = overruled_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
-            format!("[config.{section}] overrides this key; set it there instead")
-        });
-        return Err(sources.diagnostic(SpannedError::at(*place, message).hint(hint)));
-    }
-    let unused = unused
-        .iter()
-        .map(|UnusedKey { key, place, overridden_by: overruled_by }| {
-            let (line, _) = sources.line_and_column(*place);
-            let reason =
-                overruled_by.map(|(section, _)| format!(", overridden by [config.{section}]"));
-            let (file, reason) = (sources.name(place.source), reason.unwrap_or_default());
-            format!("{file}:{line}: {}{reason}", shortened(standard_name("keys", key)))
-        })
-        .collect();
-    let said = collect_settings(&root, &sources, vocabulary);
-    Ok(Loaded { document, unused, said })
+    Ok(Request { path, sets, reader, vocabulary }.load()?.loaded)
 }
 
-fn read_root(
+pub(super) fn read_root(
     root: &Node,
     stem: &str,
     vocabulary: &Vocabulary,

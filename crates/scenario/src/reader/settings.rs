@@ -5,11 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::engine::config::{Key, Profile, Suffix};
+use hadr_core::engine::config::{Key, Profile, Suffix, parse_bytes};
 
+use super::metastore_store;
+use super::upstream_values::upstream_equivalent;
 use crate::aliases::{internal_name, standard_name};
 use crate::model::{ConfigLayer, ProcessSpec, Settings};
-use crate::syntax::diagnostic::{SourcePos, SpannedError, distance};
+use crate::releases::later_keys::SettingScope;
+use crate::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
 use crate::syntax::tree::{Entry, Node};
 use crate::vocabulary::Vocabulary;
 
@@ -20,6 +23,9 @@ pub(crate) struct UnusedKey {
     pub(crate) place: SourcePos,
     /// The section and position of the overriding value, if any.
     pub(crate) overridden_by: Option<(&'static str, SourcePos)>,
+    /// For a likely mistake that an earlier release accepted: the error, and a reason that does not
+    /// quote the value.
+    pub(crate) rejected: Option<(SpannedError, String)>,
 }
 
 /// A key's definition and its canonical name, including any suffix.
@@ -56,7 +62,8 @@ pub(crate) fn read_settings(
     processes: &[ProcessSpec],
     vocabulary: &Vocabulary,
 ) -> Result<(Settings, Vec<UnusedKey>), SpannedError> {
-    let mut reader = Reader { vocabulary, settings: Settings::default(), unused: Vec::new() };
+    let mut reader =
+        Reader { vocabulary, processes, settings: Settings::default(), unused: Vec::new() };
     for role in &vocabulary.roles {
         let family = role.family.to_string();
         reader.settings.family_of_role.insert(role.name.to_string(), family);
@@ -72,7 +79,8 @@ pub(crate) fn read_settings(
     let mut places: BTreeMap<(&str, String), SourcePos> = BTreeMap::new();
     for section in &vocabulary.sections {
         let Some(entry) = config.and_then(|config| config.get(section.name)) else { continue };
-        let (layer, positions) = reader.section(section.family, entry)?;
+        let (layer, positions) =
+            reader.section(SettingScope::Section(section.name), section.family, entry)?;
         if let Some(profile) = layer.profile {
             let before = profiles.insert(section.family, profile);
             if before.is_some_and(|before| before != profile) {
@@ -92,6 +100,7 @@ pub(crate) fn read_settings(
                     key,
                     place,
                     overridden_by: Some((section.name, later)),
+                    rejected: None,
                 });
             }
         }
@@ -106,7 +115,7 @@ pub(crate) fn read_settings(
             let known = names.chain(vocabulary.roles.iter().map(|role| role.name));
             return Err(SpannedError::unknown(entry.place, "role or process", name, known));
         };
-        let (layer, _) = reader.section(role.family, entry)?;
+        let (layer, _) = reader.section(SettingScope::Role(role.name), role.family, entry)?;
         reader.settings.overrides.insert(name.clone(), layer);
     }
     Ok((reader.settings, reader.unused))
@@ -114,6 +123,7 @@ pub(crate) fn read_settings(
 
 struct Reader<'a> {
     vocabulary: &'a Vocabulary,
+    processes: &'a [ProcessSpec],
     settings: Settings,
     unused: Vec<UnusedKey>,
 }
@@ -122,12 +132,14 @@ impl Reader<'_> {
     /// Returns a section's settings and the position of each key.
     fn section(
         &mut self,
+        scope: SettingScope<'_>,
         family: &str,
         entry: &Entry,
     ) -> Result<(ConfigLayer, Vec<(String, SourcePos)>), SpannedError> {
         let rows = self.vocabulary.keys_of(family);
         let (mut layer, mut places) = (ConfigLayer::default(), Vec::new());
-        for (name, entry) in entry.node.table().into_iter().flatten() {
+        let table = &entry.node;
+        for (name, entry) in table.table().into_iter().flatten() {
             let text = entry.node.scalar().unwrap_or_default();
             if name == "profile" {
                 layer.profile = Some(self.profile(family, &entry.node, &text)?);
@@ -138,38 +150,87 @@ impl Reader<'_> {
                 continue;
             }
             let Some(found) = find(&rows, name) else {
-                let near = rows.keys().copied().filter(|_| name.len() <= 200);
-                let near = near.flat_map(|known| [known, standard_name("keys", known)]);
-                let near = near.map(|known| (distance(name, known), known)).min();
-                // The same key for another port, as in `ipc.8021.backoff.enable`, is no typo.
-                let port = name.strip_prefix("ipc.").and_then(|rest| rest.split_once('.'));
-                let is_for_other_port = port
-                    .is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
-                if let Some((0..=2, near)) = near.filter(|_| !is_for_other_port) {
-                    let near = standard_name("keys", near);
-                    return Err(SpannedError::at(entry.place, format!("unknown key \"{name}\""))
-                        .hint(format!("did you mean \"{near}\"?")));
-                }
-                self.settings.ignore(name);
-                self.unused.push(UnusedKey {
-                    key: name.clone(),
-                    place: entry.place,
-                    overridden_by: None,
-                });
+                let rejected = self.misspelling(scope, &rows, (name, entry.place))?;
+                self.ignore(name, entry, rejected);
                 continue;
             };
-            found.key.check(&text).map_err(|reason| {
-                let key = standard_name("keys", found.key.name());
-                let message = format!("{key}: {}", crate::syntax::diagnostic::shortened(&reason));
-                SpannedError::at(entry.node.place, message).hint(found.key.meaning())
-            })?;
-            if layer.keys.insert(found.name.clone(), text).is_some() {
-                let message = format!("\"{name}\" is an alias of {}, and both are set", found.name);
-                return Err(SpannedError::at(entry.place, message).hint("remove one"));
+            let is_later = || scope.predates(&[found.key.name()], self.vocabulary);
+            let is_repeated = layer.keys.contains_key(&found.name)
+                || *name != found.name && table.get(&found.name).is_some() && is_later();
+            let value = self.check(found.key, &text).map(|()| text.clone()).or_else(|reason| {
+                let equivalent = is_later().then(|| upstream_equivalent(family, found.key, &text));
+                equivalent.flatten().ok_or(reason)
+            });
+            let rejected = match value {
+                Ok(_) if is_repeated => {
+                    let message =
+                        format!("\"{name}\" is an alias of {}, and both are set", found.name);
+                    let error = SpannedError::at(entry.place, message).hint("remove one");
+                    (error, format!("{} is set too; remove one", found.name))
+                }
+                Ok(value) => {
+                    layer.keys.insert(found.name.clone(), value);
+                    places.push((found.name, entry.place));
+                    continue;
+                }
+                Err(reason) => invalid_value(found.key, &reason, entry.node.place),
+            };
+            if !is_later() {
+                return Err(rejected.0);
             }
-            places.push((found.name, entry.place));
+            self.ignore(name, entry, Some(rejected));
         }
         Ok((layer, places))
+    }
+
+    fn ignore(&mut self, name: &str, entry: &Entry, rejected: Option<(SpannedError, String)>) {
+        self.settings.ignore(name);
+        let (key, place) = (name.to_string(), entry.place);
+        self.unused.push(UnusedKey { key, place, overridden_by: None, rejected });
+    }
+
+    /// Validates a value, including the limits that are not part of its key's type.
+    fn check(&self, key: &dyn Key, text: &str) -> Result<(), String> {
+        key.check(text)?;
+        let expected = match key.name() {
+            "ha.zookeeper.acl" if !is_acl(text) => "entries such as sasl:nn:rwcda",
+            "hadr.client.znode-bytes" if parse_bytes(text).is_ok_and(|bytes| 1 << 29 < bytes) => {
+                "at most 512m"
+            }
+            metastore_store::KEY if metastore_store::is_meaningless(text, self.processes) => {
+                "database, kudu or hbase"
+            }
+            _ => return Ok(()),
+        };
+        Err(format!("expected {expected}"))
+    }
+
+    /// Rejects an unknown key that resembles a known one. If an earlier release saw no resemblance,
+    /// returns the error as a warning.
+    fn misspelling(
+        &self,
+        scope: SettingScope<'_>,
+        rows: &BTreeMap<&'static str, &'static dyn Key>,
+        (name, place): (&str, SourcePos),
+    ) -> Result<Option<(SpannedError, String)>, SpannedError> {
+        // The same key for another port, as in `ipc.8021.backoff.enable`, is no typo.
+        let port = name.strip_prefix("ipc.").and_then(|rest| rest.split_once('.'));
+        let is_for_other_port =
+            port.is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
+        let known = rows.iter().filter(|_| name.len() <= 200 && !is_for_other_port);
+        let known = known.flat_map(|(known, key)| {
+            [*known, standard_name("keys", known)].map(|it| (distance(name, it), it, key.name()))
+        });
+        let similar = Vec::from_iter(known.filter(|(edits, ..)| *edits <= 2));
+        let Some((_, nearest, _)) = similar.iter().min() else { return Ok(None) };
+
+        let hint = format!("did you mean \"{}\"?", standard_name("keys", nearest));
+        let error = SpannedError::at(place, format!("unknown key \"{name}\"")).hint(&hint);
+        let keys = Vec::from_iter(similar.iter().map(|(.., key)| *key));
+        match scope.predates(&keys, self.vocabulary) {
+            true => Ok(Some((error, format!("unknown key; {hint}")))),
+            false => Err(error),
+        }
     }
 
     fn profile(&self, family: &str, node: &Node, text: &str) -> Result<Profile, SpannedError> {
@@ -186,4 +247,22 @@ impl Reader<'_> {
             )
         })
     }
+}
+
+/// The error for an invalid value, and a reason that does not quote the value.
+fn invalid_value(key: &dyn Key, reason: &str, place: SourcePos) -> (SpannedError, String) {
+    let message = format!("{}: {}", standard_name("keys", key.name()), shortened(reason));
+    let expected = reason.split(", found").next().filter(|text| !text.contains('"'));
+    let expected = expected.map_or_else(|| format!("expected {}", key.expected()), str::to_string);
+    (SpannedError::at(place, message).hint(key.meaning()), expected)
+}
+
+/// Whether `ZKUtil.parseACLs` accepts the text, or it names a file. IP addresses are not examined.
+fn is_acl(text: &str) -> bool {
+    let is_entry = |entry: &str| {
+        let parts = entry.trim().split_once(':').and_then(|(_, rest)| rest.rsplit_once(':'));
+        parts.is_some_and(|(_, letters)| letters.chars().all(|letter| "rwcda".contains(letter)))
+    };
+    let text = text.trim();
+    text.starts_with('@') || text.contains("ip:") || text.split_terminator(',').all(is_entry)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::commands::{is_class, is_redacted};
-use super::{METHODS, OUTCOMES, Redactor, mentions_secret, redact_unused};
+use super::{METHODS, OUTCOMES, REDACTED, Redactor, mentions_secret, redact_unused};
 use crate::reader::settings::find;
 use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::overlay::inline;
@@ -74,6 +74,10 @@ impl Redactor {
         };
         each_setting(root, &[], &mut |key, node| {
             rewrite(node, |value| match find(&known, key) {
+                // Another setting may have run into a value that is ignored as invalid.
+                Some(found) if mentions_secret(value) && found.key.check(value).is_err() => {
+                    REDACTED.to_string()
+                }
                 Some(found) => self.setting(&found.name, value),
                 None if key == "profile" => value.to_string(),
                 None if has_foreign_suffix(key) => self.setting(key, value),

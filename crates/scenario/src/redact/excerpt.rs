@@ -22,7 +22,7 @@ pub(crate) fn quotable(before: &str, line: &str) -> String {
     }
 }
 
-fn is_sensitive(line: &str) -> bool {
+pub(super) fn is_sensitive(line: &str) -> bool {
     const MARKERS: [&str; 9] =
         ["(", " -", "=>", "://", "jdbc:", "fencing", "script", "_cmd", "_command"];
     let code = line.replace("= -", "=").replace("passed", "");

@@ -7,6 +7,7 @@ mod commands;
 mod document;
 mod excerpt;
 mod jdbc;
+pub(crate) mod toml_text;
 mod znodes;
 
 pub use commands::Redactor;

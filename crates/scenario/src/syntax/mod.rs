@@ -1,10 +1,13 @@
 //! Parses TOML and JSON into a tree with source positions, and merges includes and overrides.
 
 pub mod diagnostic;
+mod display;
 pub mod json;
+mod layout;
 pub mod overlay;
 #[doc(hidden)]
 pub mod plain_text;
+pub(super) mod removal;
 #[doc(hidden)]
 pub mod resolve;
 pub mod source;

@@ -5,7 +5,8 @@
 //! Merge Patch (RFC 7396) without `null`.
 
 use super::diagnostic::{Diagnostic, Sources};
-use super::source::{FileReader, read_tree};
+use super::removal::Remover;
+use super::source::{FileReader, merge_files};
 use super::spelling::Spelling;
 use super::tree::{Node, Table, Value};
 use crate::redact::Redactor;
@@ -29,7 +30,8 @@ pub fn overlay(
     sets: &[String],
     reader: &dyn FileReader,
 ) -> Result<String, Diagnostic> {
-    Ok(render(include, &read(file, &[], reader)?, &read(file, sets, reader)?))
+    let read = |sets| read(file, sets, reader, None);
+    Ok(render(include, &read(&[])?, &read(sets)?))
 }
 
 /// Like [`overlay`], but without secrets.
@@ -43,7 +45,8 @@ pub fn redacted_overlay(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<String, Diagnostic> {
-    let (base, modified) = (read(file, &[], reader)?, read(file, sets, reader)?);
+    let read = |sets| read(file, sets, reader, Some(vocabulary));
+    let (base, modified) = (read(&[])?, read(sets)?);
     let redact = |mut root: Node| {
         Redactor::default().document(&mut root, vocabulary);
         root
@@ -55,9 +58,15 @@ pub fn redacted_overlay(
     Ok(if writes_secret { render(include, &base, &redacted) } else { plain })
 }
 
-fn read(file: &str, sets: &[String], reader: &dyn FileReader) -> Result<Node, Diagnostic> {
+fn read(
+    file: &str,
+    sets: &[String],
+    reader: &dyn FileReader,
+    vocabulary: Option<&Vocabulary>,
+) -> Result<Node, Diagnostic> {
     let mut sources = Sources::default();
-    let root = read_tree(file, sets, reader, &mut sources)?;
+    let remover = Remover { vocabulary, kept: None };
+    let root = merge_files(file, sets, (reader, remover), &mut sources)?.root;
     Spelling::Standard.tree(root, &[]).map_err(|error| sources.diagnostic(error))
 }
 
@@ -106,7 +115,7 @@ fn changes(prefix: &str, base: &Table, modified: &Table) -> String {
     lines
 }
 
-fn key(name: &str) -> String {
+pub(super) fn key(name: &str) -> String {
     let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
     match !name.is_empty() && name.chars().all(is_bare) {
         true => name.to_string(),
@@ -131,6 +140,7 @@ pub(crate) fn inline(node: &Node) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::syntax::source::read_tree;
 
     const DESIGN: &str = r#"
         roles.zookeeper = { count = 3, on = ["rack:a"] }

@@ -3,7 +3,8 @@
 use serde_json::Value as Json;
 
 use super::diagnostic::{Diagnostic, Sources};
-use super::source::{FileReader, read_tree};
+use super::removal::Remover;
+use super::source::{FileReader, merge_files};
 use super::spelling::Spelling;
 use super::tree::{Node, Value};
 use crate::redact::Redactor;
@@ -20,12 +21,13 @@ pub fn resolve(
     vocabulary: &Vocabulary,
 ) -> Result<Json, Diagnostic> {
     let mut sources = Sources::default();
-    let mut root = read_tree(path, &[], reader, &mut sources)?;
+    let remover = Remover { vocabulary: Some(vocabulary), kept: None };
+    let mut root = merge_files(path, &[], (reader, remover), &mut sources)?.root;
     redactor.document(&mut root, vocabulary);
     Spelling::Standard.tree(root, &[]).map(json).map_err(|error| sources.diagnostic(error))
 }
 
-fn json(node: Node) -> Json {
+pub(super) fn json(node: Node) -> Json {
     match node.value {
         Value::Text(text) => Json::String(text),
         // TOML also allows a plus sign, `inf` and `nan`.

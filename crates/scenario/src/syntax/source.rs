@@ -6,6 +6,7 @@
 use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
 use super::json::read_json;
 use super::plain_text::check_text;
+use super::removal::{Removal, Remover, take_removals};
 use super::spelling::Spelling;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 use crate::reader::suffix::strip_nameservice_suffixes;
@@ -46,20 +47,53 @@ pub fn read_tree(
     reader: &dyn FileReader,
     sources: &mut Sources,
 ) -> Result<Node, Diagnostic> {
-    let mut root = read_file(path, reader, sources, 0)?;
+    Ok(merge_files(path, sets, (reader, Remover::default()), sources)?.root)
+}
+
+/// A file merged with its includes.
+pub(crate) struct Merged {
+    pub(crate) root: Node,
+    /// The entries of `topology.remove` in all of these files, already applied.
+    pub(crate) removals: Vec<Removal>,
+}
+
+/// Like [`read_tree`], with control over the removal of roles.
+pub(crate) fn merge_files(
+    path: &str,
+    sets: &[String],
+    input: (&dyn FileReader, Remover<'_>),
+    sources: &mut Sources,
+) -> Result<Merged, Diagnostic> {
+    let Merged { mut root, mut removals } = read_whole(path, input, sources)?;
     for set in sets {
         let source = sources.add(SET_SOURCE, set);
         match parse_file_override(set) {
             Some((path, file)) => {
-                merge_table(&mut root, &steps(path), (file, source), reader, sources)?
+                merge_table(&mut root, &steps(path), (file, source), input, sources)?
             }
             None => {
-                apply_set(&mut root, source, set).map_err(|error| sources.diagnostic(error))?;
+                let locate = |error| sources.diagnostic(error);
+                apply_set(&mut root, source, set).map_err(locate)?;
+                let mut own = take_removals(&mut root).map_err(locate)?;
+                input.1.apply(&mut own, &mut root, None);
+                own.iter().try_for_each(Removal::check).map_err(locate)?;
+                removals.extend(own);
             }
         }
     }
     check_text(&root).and(bind_outcomes(&mut root)).map_err(|error| sources.diagnostic(error))?;
-    Ok(root)
+    Ok(Merged { root, removals })
+}
+
+/// Reads a file that no other file includes.
+fn read_whole(
+    path: &str,
+    input: (&dyn FileReader, Remover<'_>),
+    sources: &mut Sources,
+) -> Result<Merged, Diagnostic> {
+    let merged = read_file(path, input, sources, 0)?;
+    let checked = merged.removals.iter().try_for_each(Removal::check);
+    checked.map(|()| merged).map_err(|error| sources.diagnostic(error))
 }
 
 /// Reads a UTF-8 file and normalises CR and CRLF to LF, as XML and Java properties do.
@@ -87,28 +121,35 @@ pub fn read_text(
     Ok(text.strip_prefix('\u{feff}').unwrap_or(&text).replace("\r\n", "\n").replace('\r', "\n"))
 }
 
+pub(super) fn is_json(path: &str, text: &str) -> bool {
+    path.ends_with(".json") || text.trim_start().starts_with('{')
+}
+
+/// Parses one file, without reading its includes.
+pub(super) fn parse_file(path: &str, source: usize, text: &str) -> Result<Node, SpannedError> {
+    let read = if is_json(path, text) { read_json } else { read_toml };
+    Spelling::Internal.tree(flatten_keys(read(source, text)?)?, &[])
+}
+
 fn read_file(
     path: &str,
-    reader: &dyn FileReader,
+    input @ (reader, remover): (&dyn FileReader, Remover<'_>),
     sources: &mut Sources,
     depth: usize,
-) -> Result<Node, Diagnostic> {
+) -> Result<Merged, Diagnostic> {
     let files = if reader.is_resolved(path) { FILES_MAX } else { 1 };
     let text = read_text(path, reader, files * FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
-    let is_json = path.ends_with(".json") || text.trim_start().starts_with('{');
-    let read = if is_json { read_json } else { read_toml };
-    let mut root = read(source, &text)
-        .and_then(flatten_keys)
-        .and_then(|root| Spelling::Internal.tree(root, &[]))
-        .map_err(|error| sources.diagnostic(error))?;
-    let Value::Table(table) = &mut root.value else { return Ok(root) };
-    let Some(include) = table.remove("include") else { return Ok(root) };
+    let mut root = parse_file(path, source, &text).map_err(|error| sources.diagnostic(error))?;
+    let removals = take_removals(&mut root).map_err(|error| sources.diagnostic(error))?;
+    let mut own = Merged { root, removals };
+    let Value::Table(table) = &mut own.root.value else { return Ok(own) };
+    let Some(include) = table.remove("include") else { return Ok(own) };
     let names: Vec<Node> = match include.node.value {
         Value::List(list) => list,
         Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::Table(_) => vec![include.node],
     };
-    let mut base: Option<Node> = None;
+    let mut base: Option<Merged> = None;
     for name in names {
         let too_many = depth >= INCLUDE_DEPTH_MAX || sources.len() >= FILES_MAX;
         let error = match name.text() {
@@ -123,7 +164,7 @@ fn read_file(
             return Err(sources.diagnostic(SpannedError::at(name.place, message)));
         }
         let other = resolve_path(path, name.text().unwrap_or_default());
-        let included = read_file(&other, reader, sources, depth + 1).map_err(|diagnostic| {
+        let included = read_file(&other, input, sources, depth + 1).map_err(|diagnostic| {
             let missing = diagnostic.file == other && diagnostic.line == 0;
             match missing {
                 true => sources.diagnostic(SpannedError::at(name.place, diagnostic.to_string())),
@@ -131,18 +172,27 @@ fn read_file(
             }
         })?;
         match &mut base {
-            Some(base) => base.merge(included),
+            Some(base) => base.merge(included, remover),
             None => base = Some(included),
         }
     }
     Ok(match base {
         Some(mut base) => {
-            let place = root.place;
-            base.merge(root);
-            Node { place, ..base }
+            base.root.place = own.root.place;
+            base.merge(own, remover);
+            base
         }
-        None => root,
+        None => own,
     })
+}
+
+impl Merged {
+    /// Applies a later file: first its removals, then its values.
+    fn merge(&mut self, mut later: Merged, remover: Remover<'_>) {
+        remover.apply(&mut later.removals, &mut self.root, Some(&later.root));
+        self.root.merge(later.root);
+        self.removals.extend(later.removals);
+    }
 }
 
 /// Prefix of built-in files, whose names are never relative to the including file.
@@ -243,10 +293,10 @@ fn merge_table(
     root: &mut Node,
     steps: &[String],
     (file, source): (&str, usize),
-    reader: &dyn FileReader,
+    input: (&dyn FileReader, Remover<'_>),
     sources: &mut Sources,
 ) -> Result<(), Diagnostic> {
-    let mut part = read_file(file, reader, sources, 0)?;
+    let mut part = read_whole(file, input, sources)?.root;
     if steps.first().is_some_and(|step| step == "config") {
         strip_nameservice_suffixes(&mut part, steps.get(1), root)
             .map_err(|error| sources.diagnostic(error))?;

@@ -1,0 +1,125 @@
+//! Runs the steps of loading a file, and collects what the user should be told about it.
+
+use super::metastore_store;
+use super::raw_settings::collect_settings;
+use super::read::{Document, Loaded, read_root};
+use super::removed_roles::check_unused;
+use super::settings::UnusedKey;
+use crate::aliases::standard_name;
+use crate::releases::repurposed::FirstMeaning;
+use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
+use crate::syntax::removal::Remover;
+use crate::syntax::source::{FileReader, Merged, SET_SOURCE, merge_files};
+use crate::vocabulary::Vocabulary;
+
+/// A file to load, with its `path=value` overrides.
+#[derive(Clone, Copy)]
+pub struct Request<'a> {
+    pub path: &'a str,
+    pub sets: &'a [String],
+    pub reader: &'a dyn FileReader,
+    pub vocabulary: &'a Vocabulary,
+}
+
+/// A loaded file and how it was read.
+pub struct Reading {
+    pub loaded: Loaded,
+    /// `file:line: message` for each setting that is ignored although it looks like a mistake.
+    pub warnings: Vec<String>,
+    /// Whether `topology.remove` was used.
+    pub has_removals: bool,
+    /// Whether a built-in design was read as in the first release.
+    pub has_first_meaning: bool,
+}
+
+impl<'a> Request<'a> {
+    /// Loads the file.
+    ///
+    /// # Errors
+    /// Returns the first error found.
+    pub fn load(self) -> Result<Reading, Diagnostic> {
+        self.read(None)
+            .or_else(|error| self.load_first_meaning().ok_or_else(|| self.blame_removal(error)))
+    }
+
+    /// Loads the file as the first release did, if that differs and succeeds.
+    pub fn load_first_meaning(self) -> Option<Reading> {
+        let reader = FirstMeaning::of(self.reader);
+        let reading = Request { reader: &reader, ..self }.read(None).ok()?;
+        // Input that uses later syntax was written for the present design.
+        let is_later = reading.has_removals
+            || reading.loaded.said.iter().any(|setting| setting.key == metastore_store::KEY);
+        (reader.differs() && !is_later).then_some(Reading { has_first_meaning: true, ..reading })
+    }
+
+    /// Whether the merged document has a `[topology]`.
+    pub fn has_topology(self) -> bool {
+        self.merge(None).is_ok_and(|(merged, _)| merged.root.get("topology").is_some())
+    }
+
+    /// The file name without its extension.
+    pub(crate) fn stem(self) -> &'a str {
+        let name = self.path.rsplit('/').next().unwrap_or(self.path);
+        name.rsplit_once('.').map_or(name, |(stem, _)| stem)
+    }
+
+    /// Merges the files and overrides. The role `kept` is exempt from `topology.remove`.
+    pub(crate) fn merge(self, kept: Option<&str>) -> Result<(Merged, Sources), Diagnostic> {
+        let mut sources = Sources::default();
+        let remover = Remover { vocabulary: Some(self.vocabulary), kept };
+        let merged = merge_files(self.path, self.sets, (self.reader, remover), &mut sources)?;
+        Ok((merged, sources))
+    }
+
+    pub(super) fn read(self, kept: Option<&str>) -> Result<Reading, Diagnostic> {
+        let (Merged { root, removals }, sources) = self.merge(kept)?;
+        let locate = |error| sources.diagnostic(error);
+        let (document, unused) = read_root(&root, self.stem(), self.vocabulary).map_err(locate)?;
+        if let Document::Scenario(scenario) = &document {
+            let check = |removal| check_unused(removal, &root, scenario, self.vocabulary);
+            removals.iter().try_for_each(check).map_err(locate)?;
+        }
+        let unused = unused_in_files(unused, &sources).map_err(locate)?;
+
+        let at = |place: SourcePos| {
+            format!("{}:{}", sources.name(place.source), sources.line_and_column(place).0)
+        };
+        let name = |unused: &UnusedKey| shortened(standard_name("keys", &unused.key));
+        let warnings = unused.iter().filter_map(|key| {
+            let (_, reason) = key.rejected.as_ref()?;
+            Some(format!("{}: ignoring {}: {reason}", at(key.place), name(key)))
+        });
+        let listed = unused.iter().map(|key| {
+            let reason = key.overridden_by.map(|(by, _)| format!(", overridden by [config.{by}]"));
+            format!("{}: {}{}", at(key.place), name(key), reason.unwrap_or_default())
+        });
+        let said = collect_settings(&root, &sources, self.vocabulary);
+        Ok(Reading {
+            loaded: Loaded { document, unused: listed.collect(), said },
+            warnings: warnings.collect(),
+            has_removals: !removals.is_empty(),
+            has_first_meaning: false,
+        })
+    }
+}
+
+/// Unmodelled keys are normal in a file, but a key given with `--set` must have an effect.
+fn unused_in_files(
+    mut unused: Vec<UnusedKey>,
+    sources: &Sources,
+) -> Result<Vec<UnusedKey>, SpannedError> {
+    let is_from_cli = |place: SourcePos| sources.name(place.source) == SET_SOURCE;
+    unused.retain(|key| !key.overridden_by.is_some_and(|(_, place)| is_from_cli(place)));
+    let Some(set) = unused.iter().find(|key| is_from_cli(key.place)) else { return Ok(unused) };
+    if let Some((error, _)) = &set.rejected {
+        return Err(error.clone());
+    }
+    let message = format!(
+        "no model uses the key \"{}\", so setting it has no effect",
+        shortened(standard_name("keys", &set.key))
+    );
+    let hint = set.overridden_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
+        format!("[config.{section}] overrides this key; set it there instead")
+    });
+    Err(SpannedError::at(set.place, message).hint(hint))
+}

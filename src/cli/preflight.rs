@@ -1,0 +1,163 @@
+//! Examines a command's scenario files before anything is simulated.
+//!
+//! Files that do not load are skipped, because the command reports them.
+
+use std::slice::from_ref;
+use std::sync::Arc;
+
+use hadr_check::internal::oversized_quorums;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::internal::{FIRST_MEANING_NOTE, Reading, Request};
+use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
+
+use super::common::print_stderr;
+use super::run_args::RunSpecArgs;
+use super::{Command, Failure, Outcome};
+use crate::files::Disk;
+use crate::load::{design_overrides, is_disaster_override, read_first_meaning};
+use crate::{Error, builtin};
+
+/// The scenario files of a command.
+struct Inputs<'a> {
+    /// Each with its overrides.
+    files: Vec<(String, &'a [String])>,
+    is_quiet: bool,
+}
+
+impl<'a> Inputs<'a> {
+    fn new(files: &[String], sets: &'a [String], is_quiet: bool) -> Inputs<'a> {
+        Inputs { files: files.iter().map(|file| (file.clone(), sets)).collect(), is_quiet }
+    }
+
+    fn of_run(args: &'a RunSpecArgs, is_quiet: bool) -> Inputs<'a> {
+        let files = [from_ref(&args.scenario), args.under.as_slice()].concat();
+        Inputs::new(&files, &args.set.sets, is_quiet)
+    }
+
+    /// For commands that also accept archives, folders and stored results.
+    fn of_toml(paths: &[String], sets: &'a [String], is_quiet: bool) -> Inputs<'a> {
+        let files = paths.iter().filter(|path| path.ends_with(".toml") && Disk::has_file(path));
+        Inputs::new(&Vec::from_iter(files.cloned()), sets, is_quiet)
+    }
+
+    fn of(command: &'a Command) -> Option<Inputs<'a>> {
+        Some(match command {
+            Command::Run(args) => Inputs::of_run(&args.which, args.output.style.quiet),
+            Command::Trace(args) => Inputs::of_run(&args.which, false),
+            Command::Compare(args) => {
+                let files = builtin::expand_families(&args.files);
+                let mut inputs = Inputs::new(&files, &args.set.sets, args.output.style.quiet);
+                inputs.files.extend(args.baseline.clone().map(|file| (file, &[][..])));
+                inputs
+            }
+            Command::Sweep(args) => Inputs::new(&args.files, &args.set.sets, args.style.quiet),
+            Command::Years(args) => {
+                Inputs::new(from_ref(&args.design), &args.set.sets, args.output.style.quiet)
+            }
+            Command::Fuzz(args) => {
+                Inputs::new(from_ref(&args.scenario), &args.set.sets, args.output.style.quiet)
+            }
+            Command::Validate(args) => {
+                Inputs::new(from_ref(&args.scenario), &args.set.sets, args.output.style.quiet)
+            }
+            Command::Assess(args) => {
+                Inputs::of_toml(&args.paths, &args.set.sets, args.output.style.quiet)
+            }
+            Command::Check(args) => Inputs::of_toml(&args.paths, &args.set.sets, args.style.quiet),
+            Command::Replay(args) => Inputs::of_toml(&args.files, &[], false),
+            Command::Init(_)
+            | Command::Merge(_)
+            | Command::Import(_)
+            | Command::List(_)
+            | Command::Show(_)
+            | Command::Schema(_)
+            | Command::Completions(_)
+            | Command::Man(_) => return None,
+        })
+    }
+}
+
+/// Prints warnings about the files, and fails if one removes a role that a process needs.
+pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
+    let Some(Inputs { files, is_quiet }) = Inputs::of(command) else { return Ok(()) };
+    let vocabulary = &Vocabulary::of(registry);
+    let (mut designs, mut disasters) = (Vec::new(), Vec::new());
+    for (path, sets) in &files {
+        // Fault overrides go to a disaster if there is one, and no other override does.
+        let (of_design, mut of_disaster) = (design_overrides(sets), sets.to_vec());
+        of_disaster.retain(|set| is_disaster_override(set));
+        let load = |sets| {
+            let request = Request { path, sets, reader: &Disk, vocabulary };
+            Some((request, request.load().ok()?))
+        };
+        let first = if files.len() == 1 { *sets } else { &of_design[..] };
+        let Some((request, reading)) = load(first).or_else(|| load(&of_disaster)) else { continue };
+        check_removals(request, &reading, registry)
+            .or_else(|failure| report_to_ci(command, path, failure))?;
+        if is_quiet {
+            continue;
+        }
+        print_warnings(path, &reading);
+        match reading.loaded.document {
+            Document::Scenario(scenario) => designs.push((path, *sets, *scenario)),
+            Document::Disaster(written) => {
+                match load(&of_disaster).map(|it| it.1.loaded.document) {
+                    Some(Document::Disaster(disaster)) => disasters.push(disaster),
+                    Some(Document::Scenario(_)) | None => disasters.push(written),
+                }
+            }
+        }
+    }
+
+    for (path, sets, design) in &designs {
+        warn_about_quorums(path, design, vocabulary);
+        let applies =
+            |design: &Scenario, it: &Disaster| design.with_disaster(it, vocabulary).is_ok();
+        if let Some(first) = read_first_meaning(path, sets, vocabulary)
+            && designs.iter().all(|(.., other)| other.hash != first.hash)
+            && disasters.iter().any(|it| !applies(design, it) && applies(&first, it))
+        {
+            print_stderr(&format!("note: {path}: {FIRST_MEANING_NOTE}"));
+        }
+    }
+    Ok(())
+}
+
+/// Writes the CI reports of a command that cannot start.
+fn report_to_ci(command: &Command, path: &str, failure: Failure) -> Outcome {
+    let Some(ci) = command.ci() else { return Err(failure) };
+    let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
+    ci.report_on_error(Err(failure), path, super::common::quoted(&Vec::from_iter(argv)))
+}
+
+pub(super) fn check_removals(
+    request: Request<'_>,
+    reading: &Reading,
+    registry: &Registry,
+) -> Outcome {
+    if !reading.has_removals {
+        return Ok(());
+    }
+    let registry = Arc::new(registry.clone());
+    let build = |scenario| {
+        Session::open(Arc::new(scenario), registry.clone(), 0, Watch::default()).map(drop)
+    };
+    Ok(request.check_removals(&build).map_err(Error::from)?)
+}
+
+pub(super) fn print_warnings(path: &str, reading: &Reading) {
+    reading.warnings.iter().for_each(|warning| print_stderr(&format!("warning: {warning}")));
+    if reading.has_first_meaning {
+        print_stderr(&format!("note: {path}: {FIRST_MEANING_NOTE}"));
+    }
+}
+
+pub(super) fn warn_about_quorums(name: &str, scenario: &Scenario, vocabulary: &Vocabulary) {
+    for quorum in oversized_quorums(scenario, vocabulary) {
+        print_stderr(&format!(
+            "warning: {name}: {quorum}, but real ones have 3 to 9; a simulation may need hours \
+             and many gigabytes, so check the count"
+        ));
+    }
+}

@@ -1,0 +1,81 @@
+//! `hms-on-kudu` had a database in the first release, and has Kudu in the second.
+
+use serde_json::Value;
+
+use crate::cli::Folder;
+use crate::show::{identity, shown};
+
+const KUDU: &str = "builtin/architectures/hms/hms-on-kudu.toml";
+const AUTOCOMMIT: &str = "builtin/architectures/hms/hms-autocommit.toml";
+const SHORT: &str = "--set run.warm_up=20s --set run.jitter=0s --set workload.0.clients=1";
+const NOTE: &str = "hms-autocommit is used";
+
+fn kill(target: &str) -> String {
+    format!("fault = [{{ kind = 'kill', target = '{target}', at = '1s', for = '5s' }}]\n")
+}
+
+fn folder() -> Folder {
+    let folder = Folder::new();
+    folder.file("database.toml", &kill("database"));
+    folder.file("kudu.toml", &kill("leading-kudu-master"));
+    folder
+}
+
+#[test]
+fn database_disaster_gets_the_first_design() {
+    let folder = folder();
+    let under = |design| format!("{design} --under database.toml {SHORT}");
+    assert_eq!(identity(&folder, &under(KUDU)), identity(&folder, &under(AUTOCOMMIT)));
+    assert!(folder.run(&format!("run {} --out saved", under(KUDU))).1.contains(NOTE));
+    assert_eq!(folder.run("replay saved/run.json").0, 0);
+    assert!(!folder.run(&format!("run {KUDU} --under kudu.toml {SHORT}")).1.contains(NOTE));
+
+    let axis = "--over run.stability=5s,6s --runs 2";
+    folder.expect(&format!("sweep {KUDU} database.toml {SHORT} {axis}"), 0, NOTE);
+}
+
+#[test]
+fn including_file_gets_the_design_that_it_needs() {
+    let folder = folder();
+    let finding = "finding = { property = 'service/whole', seed = 1 }\n";
+    for lines in [
+        kill("db1") + finding,
+        "override.db2.sync_binlog = 0".to_string(),
+        "workload = [{ service = 'hive-insert', pace = '5s' }]".to_string(),
+    ] {
+        folder.file("expected.toml", &format!("include = '{AUTOCOMMIT}'\n{lines}"));
+        folder.file("middle.toml", &format!("include = '{KUDU}'"));
+        folder.file("a.toml", &format!("include = 'middle.toml'\n{lines}"));
+        let [found, expected] = ["a", "expected"].map(|it| format!("{it}.toml {SHORT}"));
+        assert_eq!(identity(&folder, &found), identity(&folder, &expected), "{lines}");
+        let text = shown(&folder, "a.toml --resolved");
+        assert!(text.contains(NOTE) && !text.contains("kudu-master"), "{text}");
+    }
+    folder.run(&format!("run a.toml {SHORT} --out saved"));
+    folder.file("middle.toml", "");
+    assert_eq!(folder.run("replay saved/run.json").0, 0);
+}
+
+#[test]
+fn comparison_has_results_for_disasters_of_both_releases() {
+    let folder = folder();
+    let compare =
+        |designs: &str| format!("compare {designs} database.toml kudu.toml {SHORT} --runs 2");
+    let result = || serde_json::from_str::<Value>(&folder.read("out/summary.json")).unwrap();
+    let simulated = || folder.read("out/runs.csv").lines().skip(1).count();
+
+    folder.expect(&format!("{} --out out", compare(KUDU)), 0, NOTE);
+    let (cells, runs) = (result()["cells"].clone(), simulated());
+    assert_eq!(runs, 4);
+    for shard in [1, 2] {
+        folder.run(&format!("{} --shard {shard}/2 --out parts", compare(KUDU)));
+    }
+    let merge = "merge parts/shard-1-of-2.jsonl parts/shard-2-of-2.jsonl --out out";
+    assert_eq!(folder.run(merge).0, 0);
+    assert_eq!(result()["cells"], cells);
+
+    // Beside its successor, the design stands only for Kudu.
+    let both = compare(&format!("{KUDU} {AUTOCOMMIT}"));
+    assert!(!folder.run(&format!("{both} --out out")).1.contains(NOTE));
+    assert_eq!(simulated(), 4);
+}
