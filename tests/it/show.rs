@@ -11,6 +11,8 @@ use crate::cli::{Folder, outcome};
 use crate::scenario::Files;
 
 const SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
+/// Files that are only included, or are of another kind.
+const NO_SCENARIOS: [&str; 3] = ["/base.toml", "/fidelity/testbed.toml", "/accepted-findings.toml"];
 
 /// Every TOML file below `folder`.
 pub(crate) fn toml_files(folder: &Path) -> Vec<PathBuf> {
@@ -42,7 +44,7 @@ fn every_builtin_scenario_equals_its_resolved_form() {
         let path = path.to_str().unwrap();
         let original = match load(path, &[], &Disk, vocabulary) {
             Ok(loaded) => loaded.document,
-            Err(_) if path.ends_with("/base.toml") || path.ends_with("-findings.toml") => continue,
+            Err(_) if NO_SCENARIOS.iter().any(|end| path.ends_with(end)) => continue,
             Err(error) => panic!("{error}"),
         };
         let text = Request { path, sets: &[], reader: &Disk, vocabulary }.resolved_toml(true);
@@ -60,7 +62,8 @@ fn resolved_file_runs_identically() {
     for arguments in [
         "builtin/cases/nn-process-kill.toml",
         "builtin/cases/metastore/tablet-leader-killed.toml",
-        "builtin/cases/nn-process-kill.toml --set topology.roles.journalnode=5 --set cpu.slower=1.50",
+        "builtin/cases/nn-process-kill.toml --set topology.roles.journalnode=5 \
+         --set cpu.slower=1.50",
     ] {
         folder.file("copy.toml", &shown(&folder, &format!("{arguments} --resolved")));
         assert_eq!(identity(&folder, "copy.toml"), identity(&folder, arguments));
@@ -130,7 +133,8 @@ ipc.server.max.connections = "5 password=918273"
     }
     assert!(shown(&folder, "a.toml").starts_with("# Our cluster\ninclude = "));
 
-    let set = "builtin/fuzz/hdfs-ha.toml --resolved --set 'config.hdfs.dfs.ha.fencing.methods=shell(x 918273)'";
+    let set = "builtin/fuzz/hdfs-ha.toml --resolved \
+               --set 'config.hdfs.dfs.ha.fencing.methods=shell(x 918273)'";
     assert!(!shown(&folder, set).contains("918273"));
     for other in ["password = '918273'", "config.hdfs.password = ['918273']", "<password>918273"] {
         folder.file("other.toml", other);

@@ -405,7 +405,10 @@ impl Converter<'_> {
 
     /// Whether an earlier release listed the key as unused, and so accepted any value.
     fn was_unused(&self, section: &ImportedSection, key: &dyn Key) -> bool {
-        SettingScope::Section(section.section).predates(&[key.name()], self.vocabulary)
+        // Hadoop's later sections take their keys from the same files as before, except YARN's.
+        let is_shared = section.family == "hadoop" && section.section != "yarn";
+        let scope = SettingScope::Section(if is_shared { "hdfs" } else { section.section });
+        scope.predates(&[key.name()], self.vocabulary)
     }
 
     /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset, and

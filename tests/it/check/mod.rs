@@ -217,8 +217,8 @@ A finding cannot be simulated in these cases:
 
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
-- The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice`, `voters/too-many`,
-  `yarn/ha-*`, `yarn/fixed-id`, `yarn/same-host` or `yarn/work-not-preserved`.
+- The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice`,
+  `voters/too-many`, `yarn/ha-*`, `yarn/fixed-id`, `yarn/same-host` or `yarn/work-not-preserved`.
 - The rule is about open access in a secure cluster, or HiveServer2's quorum or election.
 - The rule is about HBase's mode, directories, WAL safeguards or spelling.
 - The rule is about Kafka's racks, internal topics, directories or spelling.

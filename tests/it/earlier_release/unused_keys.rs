@@ -19,7 +19,8 @@ const NAMES: [&str; 2] = [
 const VALUES: [&str; 8] = ["-1", "0", "9223372036854775807", "5000L", "1.5", "x y", "${a}", " "];
 /// Has processes of the first release's systems, so that their models read the values.
 const STACK: &str = "
-topology.roles = { zookeeper = 3, journalnode = 3, namenode = 2, zkfc = 2, datanode = 3, database = 1, metastore = 1 }
+topology.roles = { zookeeper = 3, journalnode = 3, namenode = 2, zkfc = 2, datanode = 3 }
+topology.host = [{ name = 'hive', runs = ['database', 'metastore'] }]
 workload = [{ service = 'hdfs-write' }, { service = 'zk-write' }, { service = 'hms-ddl' }]
 config.core.dfs.ha.automatic-failover.enabled = true
 config.core.dfs.ha.fencing.methods = 'shell(/bin/true)'
