@@ -19,6 +19,7 @@ use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::{Document, Loaded, RawSetting, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
+use crate::choices::Choices;
 use crate::scenario::import_stack::import_files;
 use crate::{check_lines, field};
 
@@ -517,20 +518,22 @@ fn other_settings_can_fix_or_mask_findings() {
 #[test]
 #[ignore = "run by .ci/long commands"]
 fn proofs_hold_for_pairs_of_mistakes() {
+    /// Each mistake is paired with a sample of the others, because the pairs grow quadratically.
+    const PARTNERS: usize = 6;
     let registry = Arc::new(Registry::builtin());
     let vocabulary = Vocabulary::of(&registry);
-    let lines = || {
-        CASES.iter().filter_map(
-            |(id, case)| if let Lines(lines) = case { Some((*id, *lines)) } else { None },
-        )
-    };
-    let pairs = lines().flat_map(|(id, own)| {
-        lines().map(move |(_, other)| {
-            let other = other.iter().filter(|line| !own.contains(line));
-            (id, &*Vec::from_iter(other.chain(own).copied()).leak())
-        })
-    });
-    let pairs = Vec::from_iter(pairs);
+    let mistakes =
+        Vec::from_iter(CASES.iter().filter_map(|(id, case)| {
+            if let Lines(lines) = case { Some((*id, *lines)) } else { None }
+        }));
+    let mut choices = Choices::for_test("pairs of mistakes");
+    let mut pairs = Vec::new();
+    for (id, own) in mistakes.iter().flat_map(|mistake| [*mistake; PARTNERS]) {
+        let (_, other) = choices.pick(&mistakes);
+        let other = other.iter().filter(|line| !own.contains(line));
+        pairs.push((id, &*Vec::from_iter(other.chain(own).copied()).leak()));
+    }
+
     let pool = Pool::of(None);
     let failures = pool.run(pairs.len(), |at| {
         let (id, lines) = pairs[at];
