@@ -1,6 +1,6 @@
 //! Drops or delays the database connection at each statement of a Metastore call.
 //!
-//! Results are compared with Hive 4.0.1, as measured by docs/findings/stuck-session.sh.
+//! Results are compared with Hive 4.0.1, as measured by testbed/findings/stuck-session.sh.
 
 use hadr_oracle::Gap;
 use hadr_runner::record::Rto;

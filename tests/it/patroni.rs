@@ -1,6 +1,6 @@
 //! Checks Patroni's failover decisions.
 //!
-//! docs/findings/patroni_tags.py produced `tests/data/patroni_tags.tsv` with Patroni 4.0.11.
+//! testbed/findings/patroni_tags.py produced `tests/data/patroni_tags.tsv` with Patroni 4.0.11.
 
 use hadr_runner::Record;
 use serde_json::{Map, Value};

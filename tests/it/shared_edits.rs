@@ -1,5 +1,5 @@
 //! Checks `-initializeSharedEdits` against the real outcomes recorded by
-//! docs/findings/shared_edits.py.
+//! testbed/findings/shared_edits.py.
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::Role;

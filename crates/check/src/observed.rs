@@ -1,7 +1,7 @@
 //! The observed behaviour of real Hadoop 3.4.1 and ZooKeeper 3.8.4 daemons with invalid or ignored
 //! settings.
 //!
-//! The experiments are `docs/findings/tried_lines.py` and `keys_of_releases.py`.
+//! The experiments are `testbed/findings/tried_lines.py` and `keys_of_releases.py`.
 
 use super::finding::Rule;
 

@@ -1,7 +1,7 @@
 //! The database round trips before and after a call's main transaction, and the effect of losing
 //! the connection in each.
 //!
-//! Follows wire traces (docs/findings/stuck-session.sh) of Hive 4.0.1 `ObjectStore`, DataNucleus
+//! Follows wire traces (testbed/findings/stuck-session.sh) of Hive 4.0.1 `ObjectStore`, DataNucleus
 //! 5.2.10 and HikariCP `resetConnectionState`. ID block allocation and borrowing a new connection
 //! for each transaction are not modelled.
 

@@ -1,9 +1,12 @@
 """Measures two ZooKeeper servers with an oracle (scenarios/fidelity/zk2-NAME.toml) into zk2-NAME.jsonl.
 
-Run beside the test bed's testbed.py, after `javac -cp $(cat cp.txt) -d classes PairWriters.java`.
+Needs a built testbed/hdfs (testbed/README.md), and in that folder
+`javac -cp $(cat cp.txt) -d classes ../../tests/data/fidelity/PairWriters.java`.
 Arguments: NAME, how many runs. Each run has new servers; several names can run side by side.
 """
 import datetime, json, random, re, shutil, sys, time
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[3] / "testbed/hdfs"))
 from testbed import WORK, Cluster, wait_port
 
 GAP_MIN = 0.2

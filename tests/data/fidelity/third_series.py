@@ -1,8 +1,10 @@
 """Measures one cluster of the third series (scenarios/fidelity/NAME/base.toml) into NAME.jsonl.
 
-Run beside the test bed's testbed.py, with its name as argument, and behind it perhaps some experiments.
+Needs a built testbed/hdfs (testbed/README.md). Run with the cluster's name as argument, and behind it perhaps some experiments.
 """
 import sys
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[3] / "testbed/hdfs"))
 import testbed
 
 CLUSTERS = {

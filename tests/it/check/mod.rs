@@ -259,9 +259,9 @@ start-up. A misspelt proxy provider is simulated as a class name without a packa
 
 Simulation adds little evidence when a process fails while parsing its configuration, or when the
 outcome depends on name resolution or an external program. These rules were therefore
-[tested](../findings/tried_lines.py) on Hadoop 3.4.1 and ZooKeeper 3.8.4, or checked by
-[searching the releases' classes](../findings/keys_of_releases.py). Findings show the result
-under `tested`.
+[tested](../../testbed/findings/tried_lines.py) on Hadoop 3.4.1 and ZooKeeper 3.8.4, or checked by
+[searching the releases' classes](../../testbed/findings/keys_of_releases.py).
+Findings show the result under `tested`.
 
 ";
 

@@ -1,12 +1,14 @@
 """Why does a NameNode that was frozen step down slowly? One cluster alone on two cores, as `jn5-`.
 
-Run beside the test bed's testbed.py; writes waking.jsonl. In `apart_freeze_6s` the NameNode that
+Needs a built testbed/hdfs (testbed/README.md); writes waking.jsonl. In `apart_freeze_6s` the NameNode that
 wakes has a core to itself, as on a host of its own; `zkfc_stop_8s` deposes one that never stood.
 """
 import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[4] / "testbed/hdfs"))
 import testbed
 
 

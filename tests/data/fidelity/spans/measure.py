@@ -1,7 +1,7 @@
 """Measures the spans of ZooKeeper's JVMs apart from all experiments, and prints them as keys of a scenario.
 
-Run beside the test bed's testbed.py on a quiet machine, after
-`javac -cp $(cat cp.txt) -d classes Resigning.java Micros.java ../PairWriters.java`:
+Needs a quiet machine, a built testbed/hdfs (testbed/README.md), and in that folder
+`javac -cp $(cat cp.txt) -d classes ../../tests/data/fidelity/{spans/*,PairWriters}.java`:
 
     python3 measure.py ROUNDS GRACEFUL.jsonl >scenarios/fidelity/spans/base.toml
 
@@ -11,6 +11,8 @@ GRACEFUL.jsonl is the test bed's `graceful` on this machine: all spans are scale
 machine of the experiments.
 """
 import json, random, re, shutil, signal, statistics, sys, time
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[4] / "testbed/hdfs"))
 import testbed
 
 HAADMIN_THERE_S = 1.609  # median of `nn/transition-to-standby` in ../graceful.jsonl

@@ -44,7 +44,7 @@ impl LinearRetry {
 mod tests {
     use super::*;
 
-    /// Matches a real client: docs/findings/RetryingClient.java.
+    /// Matches a real client: testbed/findings/RetryingClient.java.
     #[test]
     fn first_retry_stage_has_extra_pause() {
         let retry = LinearRetry::parse("200,3, 1000,2").expect("the policy is valid");

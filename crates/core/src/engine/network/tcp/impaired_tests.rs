@@ -310,7 +310,7 @@ fn retransmission_succeeds_after_loss_ends() {
     assert_eq!(harness.world.drain_history().count(), 1);
 }
 
-/// Matches `docs/findings/one_way_cut.py`: five messages arrive within 0.2 s. After an 8 s
+/// Matches `testbed/findings/one_way_cut.py`: five messages arrive within 0.2 s. After an 8 s
 /// partition the next arrives 13.2 s after the first. TCP times out after about 15 minutes.
 #[test]
 fn one_way_partition_stalls_then_times_out() {
@@ -345,8 +345,8 @@ impl Harness {
     }
 }
 
-/// Matches `docs/findings/retransmission.py`. The server stops just before a request arrives, then
-/// its host loses power and reboots.
+/// Matches `testbed/findings/retransmission.py`. The server stops just before a request arrives,
+/// then its host loses power and reboots.
 #[test]
 fn unacknowledged_request_is_reset_after_reboot() {
     let is_reset = |mut harness: Harness, arrives_ms: u64, later_ms: u64| {
@@ -417,8 +417,8 @@ fn unacknowledged_request_is_reset_after_vip_move() {
     assert_eq!(is_reset, [true, false]);
 }
 
-/// Matches `docs/findings/silent_neighbour.py`: the retransmission after 107 s is at 134 or 160 s,
-/// not 214 s.
+/// Matches `testbed/findings/silent_neighbour.py`: the retransmission after 107 s is at 134 or
+/// 160 s, not 214 s.
 #[test]
 fn unreachable_neighbour_stops_rto_doubling() {
     let again_s = |silent_ms: u64| {
@@ -440,7 +440,7 @@ fn unreachable_neighbour_stops_rto_doubling() {
     assert!(late.iter().all(|at| (159..=161).contains(at)), "{late:?}");
 }
 
-/// Matches `docs/findings/closed_socket.py`. The second request is sent during the partition.
+/// Matches `testbed/findings/closed_socket.py`. The second request is sent during the partition.
 #[test]
 fn orphan_socket_stops_retransmitting_after_54_s() {
     let served = |is_killed: bool, healed_ms| {

@@ -3,7 +3,7 @@
 //! An ARP entry stays reachable for 15 to 45 s after the last response (`base_reachable_time`).
 //! Later traffic, including a retransmission, triggers three probes after 5 s. If they fail, or if
 //! there is no entry, the next SYN resolves the address, and its socket gets "host unreachable".
-//! See `docs/findings/neighbour_states.py`.
+//! See `testbed/findings/neighbour_states.py`.
 
 use super::{end_of, split};
 use crate::engine::core::Core;

@@ -1,4 +1,4 @@
-//! Compares failed connection attempts with the results of `docs/findings/neighbour_states.py`.
+//! Compares failed connection attempts with the results of `testbed/findings/neighbour_states.py`.
 
 use crate::engine::Ctx;
 use crate::engine::encoded_event::EncodedEvent;

@@ -1,7 +1,7 @@
 //! Segments without new data: retransmissions after a lost ACK, and server keep-alives.
 //!
 //! Follows Linux `tcp_timer.c`, as measured by `one_way_cut.py` and `retransmission.py` in
-//! `docs/findings`. Not modelled: the window closing before the timeout, and keep-alives to live
+//! `testbed/findings`. Not modelled: the window closing before the timeout, and keep-alives to live
 //! clients.
 
 use super::connection::RTO_MIN;

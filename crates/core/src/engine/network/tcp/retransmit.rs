@@ -1,6 +1,6 @@
 //! Stalled streams: queueing while a path is down, retransmission after it heals, and timeout.
 //!
-//! Follows Linux with `tcp_retries2` = 15. See also `docs/findings/closed_socket.py`.
+//! Follows Linux with `tcp_retries2` = 15. See also `testbed/findings/closed_socket.py`.
 
 use super::{end_of, split};
 use crate::engine::core::Core;

@@ -3,7 +3,7 @@
 //!
 //! Follows Linux at 250 Hz (`tcp_schedule_loss_probe`, `__tcp_set_rto`, `calc_wheel_index`,
 //! `tcp_ld_RTO_revert`), as measured by `retransmission.py` and `silent_neighbour.py` in
-//! `docs/findings`. Not modelled: RTT variance, and the early probe when several segments are
+//! `testbed/findings`. Not modelled: RTT variance, and the early probe when several segments are
 //! outstanding.
 
 use super::connection::RTO_MIN;
@@ -89,7 +89,7 @@ mod tests {
     use super::*;
 
     /// Minimum and maximum retransmission times over 40 connections, in milliseconds after the
-    /// first send, from `docs/findings/retransmission.py`. The last value is the connection
+    /// first send, from `testbed/findings/retransmission.py`. The last value is the connection
     /// timeout.
     const MEASURED_MS: [[u64; 17]; 2] = [
         [

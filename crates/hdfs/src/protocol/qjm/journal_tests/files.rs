@@ -98,7 +98,7 @@ fn overlapping_segments_are_not_listed() {
     assert_eq!(harness.manifest(1, true).segments.len(), 2);
 }
 
-/// Observed on real JournalNodes with docs/findings/LeftOverEdits.java.
+/// Observed on real JournalNodes with testbed/findings/LeftOverEdits.java.
 #[test]
 fn lists_dropped_edits_unless_patched() {
     let listed_by = |rules: JournalRules| {
@@ -118,7 +118,7 @@ fn lists_dropped_edits_unless_patched() {
     assert_eq!(Harness::from_stored(stored).manifest(5, true).segments, []);
 }
 
-/// Observed on real JournalNodes with an edits cache (docs/findings/LeftOverEdits.java).
+/// Observed on real JournalNodes with an edits cache (testbed/findings/LeftOverEdits.java).
 #[test]
 fn cache_serves_dropped_edits_unless_patched() {
     let recovered: fn(&mut Harness) = |harness| {

@@ -1,8 +1,10 @@
 """What real daemons do with lines that they fail on or pass over, and with the advice.
 
-Run beside testbed.py. Arguments: which trials; all if there are none. docs/reference/checks.md has the outcome.
+Needs a built testbed/hdfs (testbed/README.md). Arguments: which trials; all if there are none. docs/reference/checks.md has the outcome.
 """
 import contextlib, os, re, shutil, signal, subprocess, sys, time
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[1] / "hdfs"))
 from testbed import WORK, Cluster, wait_port
 
 NAMENODE = "org.apache.hadoop.hdfs.server.namenode.NameNode"

@@ -1,8 +1,10 @@
 """Two of three JournalNodes lose their disks, and `-initializeSharedEdits` fills all three again.
 
-Run beside testbed.py. Arguments: on which NameNode (active, standby), after how many failovers.
+Needs a built testbed/hdfs (testbed/README.md). Arguments: on which NameNode (active, standby), after how many failovers.
 """
 import shutil, sys, time
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[1] / "hdfs"))
 from testbed import WORK, Cluster, wait_port
 
 where, failovers = sys.argv[1], int(sys.argv[2])

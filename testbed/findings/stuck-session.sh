@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A Hive 4.0.1 Metastore reaches MariaDB through a proxy, which resets all connections instead of passing on the n-th statement
 # of an add_partitions, a create_table or a get_table. For every n a line: how that call ends, and later ones of its Thrift session.
-# Usage: docs/findings/stuck-session.sh WORK [VERSION...]
+# Usage: testbed/findings/stuck-session.sh WORK [VERSION...]
 # WORK: a new folder. VERSION: of datanucleus-rdbms (default: Hive's own 5.2.10, then 5.2.13).
 # Needs Maven, a JDK 17, and mariadbd on the path. Takes ten minutes a version.
 set -euo pipefail

@@ -2,15 +2,16 @@
 without the state context; and whether it has the log rolled. With the argument `wiped` or `behind`
 instead: how a JournalNode that answers "no edits" holds it back.
 
-Run beside testbed.py and ObserverClient.java. Three JournalNodes and three NameNodes, of which nn3
+Needs a built testbed/hdfs (testbed/README.md). Three JournalNodes and three NameNodes, of which nn3
 is the observer; failovers are by hand. Who has answered a read is taken from the audit logs.
-If the format fails in Jackson, put jackson-core 2.12.7 into cp.txt.
 """
 import json, os, shutil, signal, socket, sys, time, urllib.request
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from threading import Thread
+from pathlib import Path
+sys.path.append(str(Path(__file__).resolve().parents[1] / "hdfs"))
 from testbed import WORK, Cluster, Host, wait_port
 
 NAMENODE = "org.apache.hadoop.hdfs.server.namenode.NameNode"
@@ -322,7 +323,7 @@ try:
     active, other = cluster.nns
     for host in cluster.jns:
         cluster.jn(host)
-    cluster.cli.start("client", os.path.abspath("ObserverClient.java"))
+    cluster.cli.start("client", str(Path(__file__).resolve().with_name("ObserverClient.java")))
     for host in cluster.jns:
         wait_port(host.ip, 8485, limit=180)
     active.start("format", NAMENODE, ["-format", "-nonInteractive"], wait=True)

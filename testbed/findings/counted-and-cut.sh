@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Three ZooKeeper servers on one machine. A follower stores a write and says so, rejoins and is told to drop it, and the
 # leader still counts it: an acknowledged write is on one disk alone.
-# Usage: docs/findings/counted-and-cut.sh JARS WORK
+# Usage: testbed/findings/counted-and-cut.sh JARS WORK
 # JARS: a folder with ZooKeeper 3.9.4, what it needs, and slf4j-simple. Takes one minute.
 set -euo pipefail
 jars=$1 work=$2

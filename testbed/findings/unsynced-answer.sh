@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A NameNode answers a repeated call before the first is durable, and then dies: a directory that was made is gone, and
 # one that was removed is there.
-# One NameNode of Hadoop 3.4.1 and one JournalNode on this machine. Usage: docs/findings/unsynced-answer.sh CLASSPATH
+# One NameNode of Hadoop 3.4.1 and one JournalNode on this machine. Usage: testbed/findings/unsynced-answer.sh CLASSPATH
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)

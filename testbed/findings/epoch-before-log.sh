@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Three ZooKeeper servers on one machine. The leader cannot store a write that the others commit, is elected again, and loses
 # its power: then it has the newest epoch without that write, and has the others drop it.
-# Usage: docs/findings/epoch-before-log.sh JARS WORK full|fsync|none; as root, for an ext4 on a loop device.
+# Usage: testbed/findings/epoch-before-log.sh JARS WORK full|fsync|none; as root, for an ext4 on a loop device.
 # full: its disk is filled. fsync: strace fails the syncs of its log. none: the control, in which it is only restarted.
 # JARS: a folder with ZooKeeper 3.9.4 or 3.8.4, what it needs, and slf4j-simple. Takes one minute.
 set -euo pipefail
 jars=$1 work=$2 fault=$3
-# shellcheck source=docs/findings/ensemble.sh
+# shellcheck source=testbed/findings/ensemble.sh
 . "$(dirname "$0")/ensemble.sh"
 
 mkdir -p "$work/3"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Three ZooKeeper servers on one machine. One is killed while it cuts its log, which then has a hole.
-# Usage: docs/findings/half-cut-log.sh JARS WORK; needs strace. WORK is an absolute path.
+# Usage: testbed/findings/half-cut-log.sh JARS WORK; needs strace. WORK is an absolute path.
 # JARS: a folder with ZooKeeper 3.9.4 or 3.8.4, what it needs, and slf4j-simple. Takes two minutes.
 set -euo pipefail
 jars=$1 work=$2
-# shellcheck source=docs/findings/ensemble.sh
+# shellcheck source=testbed/findings/ensemble.sh
 . "$(dirname "$0")/ensemble.sh"
 
 logged() {

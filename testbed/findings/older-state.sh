@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Three ZooKeeper servers on one machine, which are only stopped, killed and started. One is sent a state that is older than
 # its newest snapshot, and ends up with another tree than the others.
-# Usage: docs/findings/older-state.sh JARS WORK
+# Usage: testbed/findings/older-state.sh JARS WORK
 # JARS: a folder with ZooKeeper 3.9.4 or 3.8.4, what it needs, and slf4j-simple. Takes one minute.
 set -euo pipefail
 jars=$1 work=$2
-# shellcheck source=docs/findings/ensemble.sh
+# shellcheck source=testbed/findings/ensemble.sh
 . "$(dirname "$0")/ensemble.sh"
 
 sent() { grep -o 'Getting a snapshot from leader.*' "$work/2.log" | tail -1; }
