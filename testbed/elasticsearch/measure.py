@@ -1,7 +1,7 @@
 """Measures failovers of a real Elasticsearch cluster, for `hadr validate`.
 
 Each JVM gets a network namespace without a route out, and the APM agent's cloud detection is off.
-Needs root, iproute2, iptables and Java 17. In a world-readable copy of this folder:
+Needs root, iproute2, iptables and Java 17. In this folder, which must be world-readable:
 
     mvn -q dependency:unpack -DoutputDirectory=. \
         -Dartifact=org.elasticsearch.distribution.integ-test-zip:elasticsearch:8.15.3:zip
@@ -25,6 +25,9 @@ import tempfile
 import time
 from contextlib import ExitStack, suppress
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from namespaces import Network, exit_on_sigterm
 
 HOME = Path("elasticsearch-8.15.3").resolve()
 DATA_NODES = [1, 2]
@@ -55,10 +58,6 @@ logger.coordination.level=debug
 """
 
 
-def ip(arguments: str) -> None:
-    subprocess.run(["ip", *arguments.split()], check=True)
-
-
 def address(node: int) -> str:
     """Loopback addresses select development mode, which needs no raised system limits."""
     return f"127.9.0.{node}"
@@ -77,15 +76,15 @@ class Cluster:
 
     def __init__(self, masters: list[int], cleanup: ExitStack) -> None:
         self.masters, self.cleanup = masters, cleanup
-        self.name = f"elastic{os.getpid()}"
         self.folder = Path(tempfile.mkdtemp(prefix="cluster-", dir=".")).resolve()
         self.folder.chmod(0o755)
         self.servers: dict[int, subprocess.Popen[str]] = {}
         (self.folder / "hosts").write_text(f"127.0.0.1 localhost {os.uname().nodename}")
-        self.add_namespace(self.name)
-        ip(f"-n {self.name} link add br0 up type bridge")
-        for node in [*masters, *DATA_NODES, CLIENT]:
-            self.add_host(node)
+        network = Network("elastic", cleanup)
+        self.hosts = {
+            node: network.add_host(f"node{node}", address(node))
+            for node in [*masters, *DATA_NODES, CLIENT]
+        }
         for node in masters + DATA_NODES:
             self.configure(node)
             self.start(node)
@@ -93,21 +92,6 @@ class Cluster:
         self.client = self.spawn(
             CLIENT, ["java", *JVM.split(), "-cp", ".:lib/*", "Workload", *hosts]
         )
-
-    def add_namespace(self, name: str) -> None:
-        ip(f"netns add {name}")
-        self.cleanup.callback(ip, f"netns del {name}")
-
-    def add_host(self, node: int) -> None:
-        host = f"{self.name}-{node}"
-        self.add_namespace(host)
-        peer = f"peer name eth0 netns {host}"
-        ip(f"-n {self.name} link add v{node} up master br0 type veth {peer}")
-        ip(f"netns exec {host} sysctl -q net.ipv4.conf.eth0.route_localnet=1")
-        ip(f"-n {host} addr add {address(node)}/24 dev eth0 scope global")
-        for link in ["lo", "eth0"]:
-            ip(f"-n {host} link set {link} up")
-        ip(f"-n {host} route del table local 127.0.0.0/8")
 
     def configure(self, node: int) -> None:
         folder = self.folder / str(node)
@@ -146,7 +130,7 @@ class Cluster:
         }
         with (self.folder / f"{node}.log").open("a") as log:
             process = subprocess.Popen(
-                f"ip netns exec {self.name}-{node} {user}".split() + command,
+                self.hosts[node].command(*user.split(), *command),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE if node == CLIENT else log,
                 stderr=log,
@@ -177,11 +161,11 @@ class Cluster:
                 self.servers[victim].pid, signal.SIGSTOP if is_on else signal.SIGCONT
             )
         elif fault == "cut":
-            others = [node for node in self.servers if node != victim]
-            for node in [victim, *others]:
-                sources = ",".join(map(address, others if node == victim else [victim]))
-                rule = f"-A INPUT -s {sources} -j DROP" if is_on else "-F"
-                ip(f"netns exec {self.name}-{node} iptables {rule}")
+            peers = [self.hosts[node] for node in self.servers if node != victim]
+            if is_on:
+                self.hosts[victim].partition(peers)
+            else:
+                self.hosts[victim].heal(peers)
         elif is_on:
             kill(self.servers[victim])
         else:
@@ -230,7 +214,7 @@ def main() -> None:
     )
     parser.add_argument("--trials", type=int, default=5)
     args = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    exit_on_sigterm()
     with ExitStack() as cleanup:
         cluster = Cluster([3, 4, 5] if args.target == "master" else [3], cleanup)
         for fault in args.faults:

@@ -1,7 +1,7 @@
 """Measures failovers of a real HBase cluster on HDFS, for `hadr validate`.
 
 Each JVM gets a network namespace without a route out. Needs root, iproute2, iptables and Java 17.
-In a copy of this folder:
+In this folder:
 
     mvn -q dependency:build-classpath -Dmdep.outputFile=cp.txt
     javac -cp "$(cat cp.txt)" Workload.java
@@ -12,7 +12,6 @@ Each trial appends a line to hbase-EXPERIMENT.jsonl.
 
 import argparse
 import json
-import os
 import random
 import re
 import signal
@@ -23,6 +22,9 @@ import time
 from contextlib import ExitStack
 from datetime import datetime
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from namespaces import Network, exit_on_sigterm
 
 ZOOKEEPER, NAMENODE, CLIENT = 1, 2, 10
 DATANODES, MASTERS, SERVERS = [3, 4, 5], [6, 7], [8, 9]
@@ -74,21 +76,16 @@ SERVER_MOMENTS = {
 }
 
 
-def run(command: str) -> None:
-    subprocess.run(command.split(), check=True)
-
-
 class Cluster:
     def __init__(self, cleanup: ExitStack) -> None:
         self.cleanup = cleanup
-        self.hub = f"hbase{os.getpid()}"
         self.folder = Path(tempfile.mkdtemp(prefix="cluster-", dir=".")).resolve()
         self.jvms: dict[int, subprocess.Popen[str]] = {}
         self.configure()
-        self.add_namespace(self.hub)
-        run(f"ip -n {self.hub} link add br0 up type bridge")
-        for node in COMMANDS:
-            self.add_host(node)
+        network = Network("hbase", cleanup)
+        self.hosts = {
+            node: network.add_host(f"node{node}", f"10.9.0.{node}") for node in COMMANDS
+        }
         self.start(NAMENODE, "-format")
         if self.jvms[NAMENODE].wait() != 0:
             sys.exit(f"formatting failed; see {self.folder}")
@@ -114,22 +111,8 @@ class Cluster:
         hosts = "".join(f"10.9.0.{node} node{node}\n" for node in COMMANDS)
         (self.folder / "hosts").write_text(f"{hosts}127.0.0.1 localhost\n")
 
-    def add_namespace(self, name: str) -> None:
-        run(f"ip netns add {name}")
-        self.cleanup.callback(run, f"ip netns del {name}")
-
-    def add_host(self, node: int) -> None:
-        host = f"{self.hub}-{node}"
-        self.add_namespace(host)
-        peer = f"peer name eth0 netns {host}"
-        run(f"ip -n {self.hub} link add v{node} up master br0 type veth {peer}")
-        run(f"ip -n {host} addr add 10.9.0.{node}/24 dev eth0")
-        for device in ["eth0", "lo"]:
-            run(f"ip -n {host} link set {device} up")
-
     def start(self, node: int, *arguments: str) -> None:
-        command = f"ip netns exec {self.hub}-{node} unshare --uts sh -c".split()
-        command += ['hostname "$0" && exec java "$@"', f"node{node}"]
+        command = self.hosts[node].command("java", set_hostname=True)
         command += ["-Xms128m", "-Xmx400m", "-XX:-UsePerfData", "-Xverify:none"]
         command += ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-Dnode={node}"]
         command += ["-Djdk.net.hosts.file=hosts", "-Djava.net.preferIPv4Stack=true"]
@@ -167,22 +150,18 @@ class Cluster:
             time.sleep(1)
         sys.exit(f"nothing logged {pattern}; see {self.folder}")
 
-    def set_partition(self, victim: int, action: str) -> None:
-        """Separates a daemon from ZooKeeper and HBase, but not from HDFS or the clients."""
-        for peer in sorted({ZOOKEEPER, *MASTERS, *SERVERS} - {victim}):
-            for node, source in [(victim, peer), (peer, victim)]:
-                rule = f"{action} INPUT -s 10.9.0.{source} -j DROP"
-                run(f"ip netns exec {self.hub}-{node} iptables {rule}")
-
     def trial(self, experiment: str) -> dict[str, object]:
         target, kind = experiment.split("-")
         host = self.ask("start").split()[TARGETS.index(target)]
         victim = int(host.removeprefix("node"))
         jvm = self.jvms[victim]
+        # A cut separates a daemon from ZooKeeper and HBase, but not from HDFS or the clients.
+        others = [ZOOKEEPER, *MASTERS, *SERVERS]
+        peers = [self.hosts[node] for node in others if node != victim]
         time.sleep(random.uniform(0, 3))
         onset = time.time()
         if kind == "cut":
-            self.set_partition(victim, "-A")
+            self.hosts[victim].partition(peers)
         else:
             jvm.send_signal(signal.SIGKILL if kind == "kill" else signal.SIGSTOP)
         lines = MASTER_MOMENTS if target == "master" else SERVER_MOMENTS
@@ -191,7 +170,7 @@ class Cluster:
         gaps = [["never" if gap < 0 else gap / 1000] for gap in gaps_ms]
         watched = time.time() - onset
         if kind == "cut":
-            self.set_partition(victim, "-D")
+            self.hosts[victim].heal(peers)
         if kind != "kill":
             jvm.send_signal(signal.SIGCONT)
             print("aborted after", self.await_line([victim], ABORT, onset))
@@ -215,7 +194,7 @@ def main() -> None:
     parser.add_argument("experiments", nargs="+", choices=names)
     parser.add_argument("--trials", type=int, default=5)
     args = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    exit_on_sigterm()
     with ExitStack() as cleanup:
         cluster = Cluster(cleanup)
         for experiment in args.experiments * args.trials:

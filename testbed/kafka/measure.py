@@ -1,7 +1,7 @@
 """Measures failovers of a real Kafka cluster, for `hadr validate`.
 
 Each JVM gets a network namespace without a route out. Needs root, iproute2, iptables and Java 17.
-In a copy of this folder:
+In this folder:
 
     mvn -q dependency:build-classpath -Dmdep.outputFile=cp.txt
     javac -cp "$(cat cp.txt)" Workload.java
@@ -22,6 +22,9 @@ import time
 from contextlib import ExitStack
 from datetime import datetime
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from namespaces import Network, exit_on_sigterm
 
 BROKERS = [1, 2, 3]
 CLIENT = 9
@@ -49,21 +52,21 @@ log4j.logger.org.apache.kafka.raft=INFO
 """
 
 
-def ip(arguments: str) -> None:
-    subprocess.run(["ip", *arguments.split()], check=True)
-
-
 class Cluster:
     """Three brokers, three KRaft controllers or one ZooKeeper server, and the clients."""
 
     def __init__(self, kraft: bool, idle: int, cleanup: ExitStack) -> None:
         self.kraft, self.idle, self.cleanup = kraft, idle, cleanup
-        self.name = f"kafka{os.getpid()}"
         self.folder = Path(tempfile.mkdtemp(prefix="cluster-", dir=".")).resolve()
         self.quorum = [4, 5, 6] if kraft else [4]
         self.servers: dict[int, subprocess.Popen[str]] = {}
         (self.folder / "log4j.properties").write_text(LOG4J)
-        self.connect_namespaces()
+        network = Network("kafka", cleanup)
+        self.hosts = {
+            node: network.add_host(f"node{node}", f"10.9.0.{node}")
+            for node in [*self.quorum, *BROKERS, CLIENT]
+        }
+        self.write_hosts_file()
         for node in self.quorum + BROKERS:
             self.configure(node)
             self.start(node)
@@ -72,36 +75,14 @@ class Cluster:
         )
         self.settle()
 
-    def connect_namespaces(self) -> None:
-        hub = self.name
-        ip(f"netns add {hub}")
-        self.cleanup.callback(ip, f"netns del {hub}")
-        ip(f"-n {hub} link add br0 up type bridge")
-        for node in [*self.quorum, *BROKERS, CLIENT]:
-            host = f"{hub}-{node}"
-            ip(f"netns add {host}")
-            self.cleanup.callback(ip, f"netns del {host}")
-            ip(
-                f"-n {hub} link add v{node} up master br0 type veth peer name eth0 netns {host}"
-            )
-            ip(f"-n {host} addr add 10.9.0.{node}/24 dev eth0")
-            ip(f"-n {host} link set eth0 up")
-            ip(f"-n {host} link set lo up")
+    def write_hosts_file(self) -> None:
         hosts = [f"10.9.0.{node} node{node}" for node in range(1, CLIENT + 1)]
         (self.folder / "hosts").write_text(
             "\n".join([*hosts, f"127.0.0.1 {os.uname().nodename}"])
         )
 
     def java(self, node: int, *arguments: str) -> subprocess.Popen[str]:
-        command = [
-            "ip",
-            "netns",
-            "exec",
-            f"{self.name}-{node}",
-            "java",
-            "-Xms128m",
-            "-Xmx400m",
-        ]
+        command = self.hosts[node].command("java", "-Xms128m", "-Xmx400m")
         command += ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"]
         command += [f"-Djdk.net.hosts.file={self.folder}/hosts"]
         command += [
@@ -171,15 +152,12 @@ class Cluster:
                 signal.SIGSTOP if is_on else signal.SIGCONT
             )
         elif kind == "cut":
-            peers = self.quorum + (BROKERS if victim in BROKERS else [])
-            peers = [peer for peer in peers if peer != victim]
-            for node, sources in [
-                (victim, peers),
-                *((peer, [victim]) for peer in peers),
-            ]:
-                addresses = ",".join(f"10.9.0.{source}" for source in sources)
-                rule = f"-A INPUT -s {addresses} -j DROP" if is_on else "-F"
-                ip(f"netns exec {self.name}-{node} iptables {rule}")
+            others = self.quorum + (BROKERS if victim in BROKERS else [])
+            peers = [self.hosts[node] for node in others if node != victim]
+            if is_on:
+                self.hosts[victim].partition(peers)
+            else:
+                self.hosts[victim].heal(peers)
         elif is_on:
             self.servers[victim].kill()
         else:
@@ -253,7 +231,7 @@ def main() -> None:
         "--idle", type=int, default=0, help="number of further partitions"
     )
     args = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    exit_on_sigterm()
     with ExitStack() as cleanup:
         cluster = Cluster(args.mode == "kraft", args.idle, cleanup)
         suffix = f"-{args.idle}" if args.idle else ""

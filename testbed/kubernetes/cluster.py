@@ -13,6 +13,8 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
+from namespaces import Host, Network
+
 API_HOST = 4
 
 
@@ -63,16 +65,15 @@ class Client:
 
 
 class Daemon:
-    def __init__(self, host: int, namespace: str, command: list[str]) -> None:
-        self.enter = f"ip netns exec {namespace}"
-        self.port, self.command = f"port{host}", command
+    def __init__(self, network: Network, host: Host, command: list[str]) -> None:
+        self.network, self.host, self.command = network, host, command
         self.log: list[tuple[float, str]] = []
         self.start()
 
     def start(self) -> None:
         self.started = time.monotonic()
         self.process = subprocess.Popen(
-            self.enter.split() + self.command, stderr=subprocess.PIPE, text=True
+            self.host.command(*self.command), stderr=subprocess.PIPE, text=True
         )
         threading.Thread(target=self.read_log, daemon=True).start()
 
@@ -96,14 +97,14 @@ class Daemon:
     def fault(self, kind: str) -> Iterator[float]:
         """Kills, pauses or partitions the daemon for the length of the block. Yields the onset."""
         if kind == "partition":
-            run(f"ip link set {self.port} nomaster")
+            self.network.detach(self.host)
         else:
             self.process.send_signal(
                 signal.SIGKILL if kind == "kill" else signal.SIGSTOP
             )
         yield time.monotonic()
         if kind == "partition":
-            run(f"ip link set {self.port} master hub")
+            self.network.attach(self.host)
         elif kind == "pause":
             self.process.send_signal(signal.SIGCONT)
         else:
@@ -114,19 +115,10 @@ class Daemon:
 class Cluster:
     """Three etcd members, and other daemons on request. `stack` removes everything."""
 
-    def __init__(
-        self, prefix: str, programs: Path, work: Path, stack: ExitStack
-    ) -> None:
-        self.prefix, self.programs, self.work, self.stack = (
-            prefix,
-            programs,
-            work,
-            stack,
-        )
+    def __init__(self, programs: Path, work: Path, stack: ExitStack) -> None:
+        self.programs, self.work, self.stack = programs, work, stack
         self.token = secrets.token_hex(16)
-        run("ip link add hub type bridge")
-        run(f"ip address add {address(254)}/24 dev hub")
-        run("ip link set hub address 02:00:00:00:00:fe up")
+        self.network = Network("kube", stack, driver_address=address(254))
         peers = ",".join(f"m{host}=http://{address(host)}:2380" for host in (1, 2, 3))
         self.members = [
             self.add(
@@ -143,16 +135,9 @@ class Cluster:
         self.etcd_leader()
 
     def add(self, host: int, command: str) -> Daemon:
-        namespace = f"{self.prefix}-{host}"
-        run(f"ip netns add {namespace}")
-        self.stack.callback(run, f"ip netns delete {namespace}")
-        run(f"ip link add port{host} type veth peer name eth0 netns {namespace}")
-        run(f"ip link set port{host} master hub up")
-        run(f"ip -n {namespace} address add {address(host)}/24 dev eth0")
-        for link in ("lo", "eth0"):
-            run(f"ip -n {namespace} link set {link} up")
+        node = self.network.add_host(f"node{host}", address(host))
         program, *flags = command.split()
-        daemon = Daemon(host, namespace, [str(self.programs / program), *flags])
+        daemon = Daemon(self.network, node, [str(self.programs / program), *flags])
         self.stack.callback(daemon.kill)
         return daemon
 

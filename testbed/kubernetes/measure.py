@@ -9,9 +9,7 @@ minutes and appends to OUT/SCENARIO.jsonl:
 import argparse
 import base64
 import json
-import os
 import random
-import signal
 import sys
 import tempfile
 import threading
@@ -23,7 +21,9 @@ from datetime import UTC, datetime
 from itertools import pairwise
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from cluster import Client, Cluster, Daemon, wait_for
+from namespaces import exit_on_sigterm, is_isolated
 
 Row = dict[str, object]
 Series = Iterator[tuple[str, Row]]
@@ -207,13 +207,13 @@ def main() -> None:
     parser.add_argument("--out", type=Path, required=True)
     parser.add_argument("--trials", type=int, default=5)
     options = parser.parse_args()
-    if len(Path("/proc/net/route").read_text().splitlines()) > 1:
+    if not is_isolated():
         parser.error("this network namespace has routes; run under `unshare --net`")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    exit_on_sigterm()
     with ExitStack() as stack:
         # In memory, so that other users of the disk do not cause elections.
         work = Path(stack.enter_context(tempfile.TemporaryDirectory(dir="/dev/shm")))
-        cluster = Cluster(f"kube{os.getpid()}", options.programs, work, stack)
+        cluster = Cluster(options.programs, work, stack)
         for scenario, row in series[options.series](cluster, options.trials):
             with (options.out / f"{scenario}.jsonl").open("a") as out:
                 out.write(json.dumps(row) + "\n")

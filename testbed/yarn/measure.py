@@ -1,17 +1,15 @@
 """Measures the failover of a real ResourceManager pair, for `hadr validate`.
 
 Needs root, iproute2, iptables, Maven and Java 17. Each daemon runs in its own network namespace,
-without a route out. In an empty folder:
+without a route out. In this folder:
 
-    mvn -f THIS_FOLDER/pom.xml dependency:build-classpath -Dmdep.outputFile=$PWD/cp.txt
-    python3 THIS_FOLDER/measure.py 5 rm-kill rm-pause rm-cut-from-zk rm-zk-quorum-kill
+    mvn -q dependency:build-classpath -Dmdep.outputFile=cp.txt
+    python3 measure.py 5 rm-kill rm-pause rm-cut-from-zk rm-zk-quorum-kill
 
 Each trial appends one line to EXPERIMENT.jsonl.
 """
 
-import contextlib
 import json
-import os
 import random
 import signal
 import subprocess
@@ -19,8 +17,12 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from datetime import datetime
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from namespaces import Network, exit_on_sigterm
 
 ZKS, RMS, NMS = ["zk1", "zk2", "zk3"], ["rm1", "rm2"], ["nm1", "nm2"]
 ADDRESSES = {
@@ -59,10 +61,6 @@ EVENTS = {
 SAFE_TO_AUDIT_S = 35
 
 
-def namespace(host: str) -> str:
-    return f"yarn-{os.getpid()}-{host}"
-
-
 def run(command: str) -> str:
     return subprocess.check_output(command.split(), text=True)
 
@@ -76,9 +74,12 @@ def wait_for(condition: Callable[[], object]) -> None:
 
 
 class Cluster:
-    def __init__(self) -> None:
+    def __init__(self, cleanup: ExitStack) -> None:
         self.folder = Path(tempfile.mkdtemp(prefix="cluster-", dir=".")).resolve()
-        self.namespaces: list[str] = []
+        network = Network("yarn", cleanup)
+        self.hosts = {
+            name: network.add_host(name, address) for name, address in ADDRESSES.items()
+        }
         self.daemons: dict[str, subprocess.Popen[bytes]] = {}
         self.offsets: dict[str, int] = {}
         self.lines: dict[str, list[str]] = {}
@@ -113,24 +114,6 @@ class Cluster:
                 f"admin.enableServer=false\ndataDir={folder / host}\n{servers}"
             )
 
-    def connect(self) -> None:
-        hub = namespace("hub")
-        for name in [hub, *map(namespace, ADDRESSES)]:
-            run(f"ip netns add {name}")
-            self.namespaces.append(name)
-        run(f"ip -n {hub} link add br0 up type bridge")
-        for host, address in ADDRESSES.items():
-            own = namespace(host)
-            run(
-                f"ip -n {hub} link add {host} up master br0 type veth peer eth0 netns {own}"
-            )
-            for command in [
-                f"addr add {address}/24 dev eth0",
-                "link set eth0 up",
-                "link set lo up",
-            ]:
-                run(f"ip -n {own} {command}")
-
     def start(self, host: str) -> None:
         folder = self.folder
         program = {
@@ -140,38 +123,19 @@ class Cluster:
             "cl": f"Workload 'java @{folder}/options Workload >>{folder}/master.log 2>&1'",
         }[host[:2]]
         paths = f"-Dhadoop.tmp.dir={folder / host} -Dyarn.log.dir={folder / host}"
-        script = f"hostname {host} && exec java @{folder}/options {paths} {program}"
-        command = [
-            "ip",
-            "netns",
-            "exec",
-            namespace(host),
-            "unshare",
-            "--uts",
-            "sh",
-            "-c",
-            script,
-        ]
+        script = f"exec java @{folder}/options {paths} {program}"
+        command = self.hosts[host].command("sh", "-c", script, set_hostname=True)
         with (folder / f"{host}.log").open("ab") as log:
             self.daemons[host] = subprocess.Popen(command, stdout=log, stderr=log)
 
     def launch(self) -> None:
         self.configure()
-        self.connect()
         for host in ZKS + RMS:
             self.start(host)
         wait_for(lambda: self.times(*EVENTS["rm/active"]))
         for host in [*NMS, "client"]:
             self.start(host)
         wait_for(lambda: self.times(["master"], "container started"))
-
-    def close(self) -> None:
-        """Ends the daemons, and the containers that they started."""
-        for name in self.namespaces:
-            for pid in run(f"ip netns pids {name}").split():
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(int(pid), signal.SIGKILL)
-            run(f"ip netns delete {name}")
 
     def times(self, hosts: list[str], text: str, since: float = 0) -> list[float]:
         """When the hosts logged a message, in seconds after `since`."""
@@ -196,13 +160,10 @@ class Cluster:
             time.sleep(20)
             self.daemons[active].send_signal(signal.SIGCONT)
         elif experiment == "rm-cut-from-zk":
-            rules = [(active, ",".join(ADDRESSES[host] for host in ZKS))]
-            rules += [(host, ADDRESSES[active]) for host in ZKS]
-            for action, seconds in [("-A", 25), ("-D", 0)]:
-                for host, peers in rules:
-                    rule = f"iptables {action} INPUT -s {peers} -j DROP"
-                    run(f"ip netns exec {namespace(host)} {rule}")
-                time.sleep(seconds)
+            peers = [self.hosts[host] for host in ZKS]
+            self.hosts[active].partition(peers)
+            time.sleep(25)
+            self.hosts[active].heal(peers)
         else:
             victims = {"rm-kill": [active], "rm-zk-quorum-kill": random.sample(ZKS, 2)}[
                 experiment
@@ -258,8 +219,9 @@ def save(experiment: str, result: dict[str, object]) -> None:
 
 
 def main() -> None:
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    with contextlib.closing(Cluster()) as cluster:
+    exit_on_sigterm()
+    with ExitStack() as cleanup:
+        cluster = Cluster(cleanup)
         cluster.launch()
         for experiment in sys.argv[2:]:
             for _ in range(int(sys.argv[1])):

@@ -23,7 +23,7 @@ fn sources_cite_existing_pages() {
 fn documentation_links_resolve() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut pages = files(&["docs", "reports/gallery"], "md");
-    for page in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"] {
+    for page in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "testbed/README.md"] {
         pages.push(super::Source { path: page.to_string(), text: file(page) });
     }
     let mut problems = Vec::new();
