@@ -6,6 +6,7 @@ mod links;
 mod names;
 mod profiles;
 mod properties;
+mod validation;
 
 use std::path::Path;
 
