@@ -70,11 +70,17 @@ impl Tracker {
         stability: SimDuration,
     ) -> Vec<SimDuration> {
         let end = self.stopped.unwrap_or(end);
+        let slowest = self.clients.values().map(|client| client.longest).max().unwrap_or_default();
         let longest = |client: Client| {
             let open = end.since(client.last_ack);
             let is_late = client.waiting_since.is_some_and(|at| at + service.noticeable < end);
-            // A client that is only slow has had such gaps before.
-            let is_stuck = is_late && client.longest.min(stability) < open;
+            // A client that is only slow has had such gaps before. One that waits out timeouts again
+            // and again may be in any of them at the end, so the other clients' gaps count too.
+            let usual = match stability < client.longest {
+                true => slowest + service.noticeable,
+                false => client.longest,
+            };
+            let is_stuck = is_late && usual < open;
             let covers_outage = service.rto.span() <= open + service.noticeable;
             if service.rto.censored() && (is_stuck || covers_outage) {
                 SimDuration::MAX
@@ -110,5 +116,27 @@ mod tests {
         let setup = crate::Setup::new(1, 0);
         let healthy = &crate::Measures::new(&setup).finish(at(9_000)).services[0];
         assert_eq!(tracker.finish(at(9_000), healthy, setup.stability), [ms(300), ms(450)]);
+    }
+
+    #[test]
+    fn client_that_keeps_waiting_out_timeouts_is_not_stuck() {
+        let at = |s| SimTime::START + SimDuration::from_secs(s);
+        let s = SimDuration::from_secs;
+        let mut tracker = Tracker::default();
+        for (thread, acks) in [(0, [120, 180]), (1, [60, 120]), (2, [1, 2]), (3, [1, 61])] {
+            let client = (ProcessId(1), thread);
+            tracker.on_invoked(at(0), client);
+            for ack in acks {
+                tracker.on_served(at(ack), client);
+                tracker.on_invoked(at(ack), client);
+            }
+        }
+        let setup = crate::Setup::new(1, 0);
+        let mut service = crate::Measures::new(&setup).finish(at(220)).services.remove(0);
+        service.rto = crate::Rto::LongerThan(s(220));
+        service.noticeable = s(1);
+
+        let never = SimDuration::MAX;
+        assert_eq!(tracker.finish(at(220), &service, s(30)), [s(100), s(120), never, never]);
     }
 }
