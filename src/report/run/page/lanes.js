@@ -392,9 +392,7 @@ function drawServices(pen, box, label) {
       label(
         area,
         `${data.labels[phase.name]} ${span(phase.s)}`,
-        ['#e69f00', '#56b4e9', '#f0e442', '#cc79a7'].includes(phaseColour(phase.name))
-          ? '#111'
-          : '#fff',
+        phaseNames.indexOf(phase.name) % 2 ? '#111' : '#fff',
       );
     }
   });

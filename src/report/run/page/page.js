@@ -108,6 +108,15 @@ function measures() {
   }
 }
 
+function phaseKey() {
+  $('phases').hidden = !phaseNames.length;
+  for (const name of phaseNames) {
+    const swatch = make('i', '');
+    swatch.style.background = phaseColour(name);
+    $('phases').append(swatch, `${data.labels[name]} `);
+  }
+}
+
 function overview() {
   const { pen, width, height } = sheet($('overview'), 30);
   const x = s => GUTTER + (s / END) * (width - GUTTER);
@@ -267,6 +276,7 @@ function hands() {
 
 head();
 measures();
+phaseKey();
 story();
 hands();
 view.listeners.push(draw, overview);

@@ -53,7 +53,7 @@ function drawChart(canvas, lines) {
   visible.forEach((line, index) => {
     // A small offset keeps series with equal values visible.
     const offset = (index - (lines.length - 1) / 2) * 1.5;
-    pen.strokeStyle = colour(`phase${index}`);
+    pen.strokeStyle = colour(`series${index}`);
     pen.beginPath();
     line.forEach(({ from, to, value }, at) => {
       if (value === null) return;
@@ -79,7 +79,7 @@ function chartFigure(chart, interval) {
     const keys = chart.series.map(({ name }, index) => {
       const step = lines[index].find(one => one.from <= time && time < one.to);
       const key = make('span', step ? `${name} = ${step.value ?? 'none'}` : name);
-      key.style.borderColor = `var(--phase${index})`;
+      key.style.borderColor = `var(--series${index})`;
       return key;
     });
     legend.replaceChildren(...keys, chart.omitted ? `${chart.omitted} more not shown` : '');
