@@ -46,6 +46,7 @@ mod mode;
 pub mod report;
 mod run_spec;
 mod server_state;
+mod session_timeouts;
 mod simplifications;
 mod simulation;
 mod stderr;

@@ -27,7 +27,7 @@ pub(crate) const HYPOTHETICAL_NOTE: &str =
 /// A caveat that is shown with a result. It does not change the verdict.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub(crate) struct Warning {
-    /// `hypothetical`, `not-modelled`, `ignored-setting` or `simplification`.
+    /// `hypothetical`, `not-modelled`, `ignored-setting`, `adjusted-setting` or `simplification`.
     pub(crate) kind: &'static str,
     pub(crate) message: String,
 }
@@ -38,6 +38,7 @@ pub(crate) fn warnings(scenario: &Scenario, registry: &Registry) -> Vec<Warning>
         (NOT_MODELLED, crate::fault_coverage::warnings(scenario)),
         (NOT_MODELLED, Vec::from_iter(kerberos_without_kdc(scenario))),
         ("ignored-setting", Vec::from_iter(ignored_settings(scenario))),
+        ("adjusted-setting", crate::session_timeouts::warnings(scenario, registry)),
         ("simplification", crate::simplifications::warnings(scenario)),
     ];
     let of_kind = |(kind, messages): (_, Vec<String>)| {
