@@ -51,6 +51,7 @@ mod simplifications;
 mod simulation;
 mod stderr;
 mod stored;
+mod sweep;
 pub mod systems;
 mod versions;
 mod warnings;

@@ -36,6 +36,16 @@ impl Mode {
         })
     }
 
+    /// The mode in which a loaded scenario runs, which is never `Auto`.
+    pub(crate) fn of(scenario: &Scenario) -> Mode {
+        if scenario.is_sparse() { Mode::Sparse } else { Mode::Exact }
+    }
+
+    /// The value of the flag.
+    pub(crate) fn name(self) -> String {
+        self.to_possible_value().expect("no variant is skipped").get_name().to_string()
+    }
+
     pub(crate) fn is_sparse_for(self, design: &Scenario) -> bool {
         self == Mode::Sparse || self == Mode::Auto && SPARSE_WARM_UP_MIN <= design.run.warm_up
     }
@@ -49,7 +59,6 @@ impl Mode {
 
     /// The arguments that select this mode in a command that would otherwise use `default`.
     pub(crate) fn arguments(self, default: Mode) -> Vec<String> {
-        let value = self.to_possible_value().filter(|_| self != default);
-        value.map_or_else(Vec::new, |value| vec!["--mode".into(), value.get_name().into()])
+        if self == default { Vec::new() } else { vec!["--mode".into(), self.name()] }
     }
 }

@@ -146,15 +146,19 @@ impl RunSpec {
                 let (scenario, registry) = (scenario.clone(), registry.clone());
                 Session::open_lineage(scenario, registry, seed, (watch, &lineage))
             };
-            if let Some(messages) = self.traced_messages_max.filter(|_| watch.trace) {
-                let first = open(Watch { story: true, ..Watch::default() })?.finish();
-                return Ok(open(watch)?.finish_outlined(&first, messages));
-            }
+            // Tracing changes the event count and the digest, so a page's trace comes from a
+            // separate run and leaves the result as it is.
+            let page_messages = self.traced_messages_max.filter(|_| watch.trace);
+            let watch = Watch { trace: watch.trace && page_messages.is_none(), ..watch };
             let mut watched = open(watch)?.finish_watched();
+            let traced = Watch { trace: true, census: false, ..watch };
             if watch.story && !watch.trace && !watched.record.violations.is_empty() {
                 // Finding the causes needs a second, traced run, whose event numbers differ.
-                open(Watch { trace: true, census: false, ..watch })?
-                    .explain_violation(&mut watched);
+                open(traced)?.explain_violation(&mut watched);
+            }
+            if let Some(messages) = page_messages {
+                let session = open(Watch { history: false, ..traced })?;
+                watched.trace = session.finish_outlined(&watched.record, messages).trace;
             }
             Ok(watched)
         };

@@ -34,6 +34,7 @@ use crate::files::write_files;
 use crate::mode::Mode;
 use crate::report;
 use crate::report::compare::page::Language;
+use crate::report::compare::runs_csv::{self, Labels};
 use crate::report::compare::text::Assessed;
 use crate::report::compare::{planes, text};
 use crate::report::hypothetical::Hypothetical;
@@ -386,6 +387,8 @@ fn report_results(
     registry: Registry,
 ) -> Outcome {
     let document = report::compare::json::of_evaluation(&evaluation);
+    let modes = grid.modes();
+    let document = report::compare::json::with_modes(document, args.mode, &modes);
     let Evaluation { ref comparison, summary, assessment, service_summary, .. } = evaluation;
     if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
@@ -402,7 +405,16 @@ fn report_results(
     let hypothetical = Hypothetical::of_assessment(&assessment);
     let marked = hypothetical.marked_summary(&summary);
     let plots = report::plots::plots(&marked);
-    let csv = args.parts.runs_csv(comparison, &hypothetical)?;
+    let csv = runs_csv::labelled_runs(
+        comparison,
+        &Labels {
+            release: args.parts.release(),
+            hypothetical: Some(&hypothetical),
+            modes: &modes,
+            commands: &grid.commands,
+            parameters: None,
+        },
+    );
     let json = report::pretty(&document);
     let manifest =
         report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);

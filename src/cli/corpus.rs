@@ -157,6 +157,20 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(found)
 }
 
+/// Whether a directory has a finding or a scenario with `[expect]`, or a file that may be one.
+pub(super) fn has_expectations(folder: &Path) -> Result<bool, Failure> {
+    let has = |file: &PathBuf| {
+        let root = read_tree(&file.to_string_lossy(), &[], &Disk, &mut Sources::default());
+        !root.is_ok_and(|root| lacks_expectations(&root.value))
+    };
+    Ok(findings(folder)?.iter().any(has))
+}
+
+fn lacks_expectations(root: &Value) -> bool {
+    matches!(root, Value::Table(table)
+        if !["expect", "finding"].iter().any(|field| table.contains_key(*field)))
+}
+
 /// Included files that have no expectations. They need not be valid scenarios by themselves.
 fn include_only_files(files: &[PathBuf]) -> BTreeSet<PathBuf> {
     let (mut included, mut without_expectations) = (BTreeSet::new(), BTreeSet::new());
@@ -168,9 +182,7 @@ fn include_only_files(files: &[PathBuf]) -> BTreeSet<PathBuf> {
         };
         included
             .extend((1..sources.len()).flat_map(|nth| Path::new(sources.name(nth)).canonicalize()));
-        if let Value::Table(table) = &root.value
-            && !["expect", "finding"].iter().any(|field| table.contains_key(*field))
-        {
+        if lacks_expectations(&root.value) {
             without_expectations.extend(file.canonicalize());
         }
     }

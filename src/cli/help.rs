@@ -140,7 +140,7 @@ const EXAMPLES: &[(&str, &str)] = &[
 
   # Save a run, then verify that it reproduces exactly
   hadr run builtin/cases/nn-process-kill.toml --out saved
-  hadr replay saved/run.json",
+  hadr replay saved",
     ),
     (
         "check",

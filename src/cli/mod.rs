@@ -209,7 +209,7 @@ const fn cache_args(command: &mut Command) -> Option<(&mut cache::CacheArgs, boo
     } else if let Command::Assess(args) = command {
         Some((&mut args.cache, args.output.style.quiet))
     } else if let Command::Sweep(args) = command {
-        Some((&mut args.cache, args.style.quiet))
+        Some((&mut args.cache, args.output.style.quiet))
     } else if let Command::Validate(args) = command {
         Some((&mut args.cache, args.output.style.quiet))
     } else {

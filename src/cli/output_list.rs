@@ -8,7 +8,7 @@ use hadr_scenario::{Scenario, Vocabulary};
 use super::Command;
 use super::compare::{CompareArgs, FolderArgs};
 use super::fuzz::FuzzArgs;
-use super::sweep::SweepArgs;
+use super::sweep::{self, SweepArgs};
 use super::years::YearsArgs;
 use crate::compare::grid::Grid;
 use crate::files::authorship::{Content, Kind};
@@ -16,6 +16,7 @@ use crate::files::destination::resolved;
 use crate::fuzz::store::{ABORTED_DIR, UNSHRUNK_DIR};
 use crate::report::assess;
 use crate::report::plots::file_stem;
+use crate::report::run::history;
 
 #[derive(Default)]
 pub(super) struct Outputs {
@@ -48,7 +49,7 @@ impl Outputs {
                 all.file(args.metrics.metrics.clone(), Kind::Metrics);
                 all.file(args.metrics.test_path(), Kind::AlertTest);
                 if let Some(out) = &args.out {
-                    all.folder(out, &["run.json", "history.jsonl"]);
+                    all.folder(out, &[&["run.json"][..], &history::FILES].concat());
                 }
             }
             Command::Compare(args) => {
@@ -58,7 +59,7 @@ impl Outputs {
             }
             Command::Sweep(args) if args.screen => all.folder(&args.out, &[]),
             Command::Sweep(args) => {
-                all.folder(&args.out, &["runs.csv"]);
+                all.folder(&args.out, &sweep::FILES);
                 all.plots(&args.out, || sweep_plots(args, registry));
             }
             Command::Years(args) => {
@@ -176,7 +177,8 @@ fn comparison_plots(args: &CompareArgs, registry: &Registry) -> Vec<String> {
 }
 
 fn sweep_plots(args: &SweepArgs, registry: &Registry) -> Vec<String> {
-    let grid = args.grid(&Vocabulary::of(registry)).unwrap_or_default();
-    let names = grid.iter().flat_map(|(_, scenario)| per_service(scenario, ["rto", "rpo"]));
+    let grid = args.spec().grid(&Vocabulary::of(registry));
+    let scenarios = grid.iter().flat_map(|grid| &grid.scenarios);
+    let names = scenarios.flat_map(|scenario| per_service(scenario, ["rto", "rpo"]));
     names.chain(["failovers".to_string()]).collect()
 }

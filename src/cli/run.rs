@@ -1,12 +1,9 @@
 //! `hadr run`: simulates one scenario with one seed and reports its verdict.
 
-use std::fmt::Write;
 use std::path::PathBuf;
 
 use clap::Args;
 use hadr_campaign::recovery::RecoveryModel;
-use hadr_core::engine::encoded_event::Stamped;
-use hadr_core::history::HistoryEvent;
 use hadr_core::model::Registry;
 use hadr_runner::{Watch, Watched};
 use hadr_scenario::Vocabulary;
@@ -40,7 +37,7 @@ pub(super) struct RunArgs {
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     pub(super) html: Option<PathBuf>,
 
-    /// Write run.json and history.jsonl to DIR
+    /// Write run.json, the history and a table of requests to DIR
     #[arg(long, value_name = "DIR", help_heading = "Output")]
     pub(super) out: Option<PathBuf>,
 
@@ -102,7 +99,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let mut files = Vec::from_iter(monitored.iter().flat_map(|all| args.metrics.files(all)));
     if let Some(folder) = &args.out {
         files.push((folder.join("run.json"), json));
-        files.push((folder.join("history.jsonl"), history_lines(&history)));
+        let session = spec.open(&scenario, &registry)?;
+        let tables = report::run::history::files(&history, &session);
+        files.extend(tables.map(|(name, content)| (folder.join(name), content)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
         // The page plots simulated time, which has no computed phases.
@@ -113,23 +112,4 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)
-}
-
-/// Renders `hadr.history/1`, with one JSON line per event.
-pub(super) fn history_lines(history: &[Stamped]) -> String {
-    let mut lines = String::from("{\"schema\":\"hadr.history/1\"}\n");
-    for entry in history {
-        let event = HistoryEvent::read(&entry.note);
-        let text = event.map_or_else(String::new, |event| format!("{event:?}"));
-        let line = serde_json::json!({
-            "at_s": report::format::decimal::moment(entry.at),
-            "by": entry.by.0,
-            "event": entry.event.0,
-            "kind": entry.note.kind,
-            "fields": entry.note.fields,
-            "fact": text,
-        });
-        let _infallible = writeln!(lines, "{line}");
-    }
-    lines
 }

@@ -6,7 +6,6 @@ use std::slice::from_ref;
 use std::sync::{Arc, OnceLock};
 
 use clap::Args;
-use hadr_campaign::compare::Comparison;
 use hadr_campaign::shard::{ShardIndex, interleave};
 use hadr_core::model::Registry;
 use hadr_scenario::Vocabulary;
@@ -20,8 +19,6 @@ use super::{Command, Failure};
 use crate::checkpoint::{Checkpoint, CheckpointFile};
 use crate::files::write_file;
 use crate::mode::Mode;
-use crate::report::compare::runs_csv;
-use crate::report::hypothetical::Hypothetical;
 use crate::report::shard::{self, Shard};
 use crate::stored::snapshot::Snapshot;
 use crate::versions::{Versions, model_versions};
@@ -65,7 +62,8 @@ pub(super) fn capture_sources(command: &mut Command, registry: &Registry) {
         args.parts.sources.compared = compared;
         args.parts.mode = Some(args.mode);
     } else if let Command::Sweep(args) = command {
-        args.parts.sources = capture(args.reproduce(), &args.files, &args.all_overrides());
+        let spec = args.spec();
+        args.parts.sources = capture(spec.reproduce(), spec.files, &spec.all_overrides());
     } else if let Command::Years(args) = command {
         args.parts.sources = capture(args.reproduce(), from_ref(&args.design), &args.set.sets);
     } else if let Command::Fuzz(args) = command {
@@ -155,15 +153,9 @@ impl ShardArgs {
         result
     }
 
-    /// Renders runs.csv, with the column `simulated_by` for runs of another release.
-    pub(super) fn runs_csv(
-        &self,
-        comparison: &Comparison,
-        hypothetical: &Hypothetical,
-    ) -> Result<String, Failure> {
-        let release = self.other_release.as_ref().map(|release| &*release.version);
-        runs_csv::labelled_runs(comparison, release, hypothetical)
-            .map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))
+    /// The release that simulated the runs, unless it is this one.
+    pub(super) fn release(&self) -> Option<&str> {
+        self.other_release.as_ref().map(|release| &*release.version)
     }
 
     fn record_mode(&self, stored: &mut Value) {

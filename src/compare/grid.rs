@@ -17,8 +17,10 @@ use crate::Error;
 use crate::checkpoint::{Checkpoint, input_hash};
 use crate::command_line::{program, quoted};
 use crate::load::{
-    apply_disaster, has_faults, read, read_design_or_disaster, read_first_meaning, read_scenario,
+    apply_disaster, design_overrides, has_faults, read, read_design_or_disaster,
+    read_first_meaning, read_scenario,
 };
+use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
 /// The name given to the `--baseline` design.
@@ -65,14 +67,24 @@ impl Design {
 
     /// The command that reproduces a run, without the seed.
     pub(crate) fn command(&self, under: Option<&str>) -> String {
-        let mut argv = vec![program(), "run", &self.file];
-        argv.extend(under.iter().flat_map(|file| ["--under", file]));
-        if self.scenario.is_sparse() {
-            argv.extend(["--mode", "sparse"]);
-        }
-        argv.extend(self.sets.iter().flat_map(|set| ["--set", set]));
-        quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
+        run_command(&self.scenario, &self.file, under, &self.sets)
     }
+}
+
+/// The command that runs `design`, which was loaded from `file` with `sets`. It has no seed.
+pub(crate) fn run_command(
+    design: &Scenario,
+    file: &str,
+    under: Option<&str>,
+    sets: &[String],
+) -> String {
+    let mut argv = vec![program(), "run", file];
+    argv.extend(under.iter().flat_map(|file| ["--under", file]));
+    if design.is_sparse() {
+        argv.extend(["--mode", "sparse"]);
+    }
+    argv.extend(sets.iter().flat_map(|set| ["--set", set]));
+    quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
 }
 
 impl Grid {
@@ -168,11 +180,22 @@ impl Grid {
             designs.iter().filter(|design| !is_architecture(design) || disasters.is_empty())
         {
             add(design, (NO_DISASTER, None), Ok(design.scenario.clone()));
-            commands.push(design.command(None));
+            // Fault overrides did not apply to a design without faults.
+            let sets =
+                match is_architecture(&design) && !designs.iter().all(|it| is_architecture(&it)) {
+                    true => design_overrides(&design.sets),
+                    false => design.sets.clone(),
+                };
+            commands.push(run_command(&design.scenario, &design.file, None, &sets));
         }
         let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();
         let plan = Plan { cells, root: spec.seed, runs: spec.runs };
         Ok(Grid { plan, scenarios, commands, designs, disasters, warning })
+    }
+
+    /// The mode of each cell, or `None` if its disaster is not applicable.
+    pub(crate) fn modes(&self) -> Vec<Option<Mode>> {
+        self.scenarios.iter().map(|scenario| scenario.as_deref().map(Mode::of)).collect()
     }
 
     /// Fails if there is nothing to run.

@@ -36,7 +36,7 @@ use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
 pub use crate::mode::Mode;
 use crate::report::caveats::Caveats;
-use crate::report::compare::json::of_evaluation;
+use crate::report::compare::json::{of_evaluation, with_modes};
 
 /// A builder for a comparison, which runs each design under each disaster with the same seeds.
 ///
@@ -269,8 +269,13 @@ impl Compare {
         let evaluation =
             grid.evaluate(&comparison, evaluator, |plan| replicator.run(plan, &pool))?;
         let was_interrupted = self.stop.load(Ordering::Relaxed);
-        let document = of_evaluation(&evaluation);
-        let Evaluation { comparison, summary, assessment, .. } = evaluation;
+        let document = with_modes(of_evaluation(&evaluation), spec.mode, &grid.modes());
+        let Evaluation { mut comparison, summary, assessment, .. } = evaluation;
+        for (records, command) in comparison.records.iter_mut().zip(&grid.commands) {
+            for record in records {
+                record.reproduce = format!("{command} --seed {}", record.seed);
+            }
+        }
 
         let designs = grid.designs.iter().map(|design| &design.scenario);
         let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)

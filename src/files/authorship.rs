@@ -21,6 +21,8 @@ const CSV_HEADERS: &[&str] = &[
      unavailable_s,acked,failed,unknown,rpo_s,rpo_censored,lost_acked,lost_bytes,\
      split_brain_grade,dual_belief_s,stale_reads,conflicting_writes,verdict,digest,history_digest",
     "request,client,service,start_s,end_s,latency_s,outcome,censored,write,bytes,lost",
+    "at_s,event,process,name,service,request,outcome,resource,role,term,position,message",
+    "architecture,disaster,service,measure,quantile,runs,censored_runs,estimate_s,lower_s,upper_s",
 ];
 
 /// How each kind of file starts, as patterns of [`starts_like`].

@@ -19,11 +19,11 @@ pub(super) fn find(folder: &Path, files: &[(String, Vec<u8>)]) -> Vec<PathBuf> {
         path.and_then(|path| std::fs::read(path).ok()).unwrap_or_default()
     };
     let json = |name: &str| serde_json::from_slice::<Value>(&read(name)).unwrap_or_default();
-    let (subfolder, stems) = if writes("manifest.json") {
+    let (subfolder, stems) = if writes("manifest.json") && writes("report.html") {
         ("plots/", of_comparison(&json("summary.json")))
     } else if writes("validation.json") {
         ("plots/", of_validation(&json("validation.json")))
-    } else if writes("runs.csv") && !writes("summary.json") {
+    } else if writes("summary.csv") || writes("runs.csv") && !writes("summary.json") {
         ("", of_sweep(&read("runs.csv")))
     } else {
         return Vec::new();

@@ -6,6 +6,7 @@ use hadr_campaign::compare::{Cell, Comparison};
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 use hadr_runner::record::DestroyedData;
+use hadr_scenario::Scenario;
 use serde_json::{Value, json};
 
 use super::format::paint::{Ink, Paint};
@@ -41,14 +42,19 @@ fn staleness(cell: &Cell, records: &[Record]) -> Option<Warning> {
 }
 
 impl<'a> Caveats<'a> {
-    pub(crate) fn of(
-        grid: &'a Grid,
+    pub(crate) fn of(grid: &Grid, comparison: &'a Comparison, registry: &Registry) -> Caveats<'a> {
+        Caveats::of_cells(grid.scenarios.iter().map(Option::as_deref), comparison, registry)
+    }
+
+    /// `scenarios` has an entry for each cell, which is `None` if its disaster is not applicable.
+    pub(crate) fn of_cells<'s>(
+        scenarios: impl Iterator<Item = Option<&'s Scenario>>,
         comparison: &'a Comparison,
         registry: &Registry,
     ) -> Caveats<'a> {
         let mut caveats = Caveats { warnings: Vec::new(), losses: Vec::new() };
         // A warning may depend on the disaster, so each cell is examined.
-        for (cell, scenario) in grid.plan.cells.iter().zip(&grid.scenarios) {
+        for (cell, scenario) in comparison.plan.cells.iter().zip(scenarios) {
             for warning in scenario.iter().flat_map(|scenario| warnings(scenario, registry)) {
                 let entry = (cell.architecture.as_str(), warning);
                 if !caveats.warnings.contains(&entry) {
@@ -75,7 +81,7 @@ impl<'a> Caveats<'a> {
         caveats
     }
 
-    /// Adds `warnings` and `destroyed_data` to a `hadr.compare/1` object.
+    /// Adds `warnings` and `destroyed_data` to the `summary.json` of a comparison or sweep.
     pub(crate) fn add_to(&self, mut summary: Value) -> Value {
         let warnings = self.warnings.iter().map(|(design, Warning { kind, message })| {
             json!({ "architecture": design, "kind": kind, "message": message })
@@ -112,6 +118,20 @@ impl<'a> Caveats<'a> {
 
     /// Returns a paragraph for each loss and for each distinct warning.
     pub(crate) fn paragraphs(&self, paint: Paint) -> Vec<String> {
+        self.paragraphs_with(|designs| format!("{}: ", designs.join(", ")), paint)
+    }
+
+    /// Like [`Self::paragraphs`], but a warning that applies to all `cells` does not list them.
+    pub(crate) fn sweep_paragraphs(&self, cells: usize, paint: Paint) -> Vec<String> {
+        let subject = |labels: &[&str]| match labels.len() == cells {
+            true => String::new(),
+            false => format!("at {}: ", labels.join(", ")),
+        };
+        self.paragraphs_with(subject, paint)
+    }
+
+    /// `subject` names the designs to which a warning applies.
+    fn paragraphs_with(&self, subject: impl Fn(&[&str]) -> String, paint: Paint) -> Vec<String> {
         let losses = self.losses.iter().map(|CellLoss { cell, worst: (worst, _), runs, of }| {
             let Cell { architecture, disaster, .. } = cell;
             let text =
@@ -124,7 +144,7 @@ impl<'a> Caveats<'a> {
             designs.entry(&warning.message).or_default().push(design);
         }
         let warnings = designs.into_iter().map(|(message, designs)| {
-            let text = format!("{}: {message}", designs.join(", "));
+            let text = subject(&designs) + message;
             paint.with(Ink::Doubt, &hanging("warning: ", &text))
         });
         losses.chain(warnings).collect()

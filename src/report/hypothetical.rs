@@ -23,12 +23,15 @@ pub(crate) struct Hypothetical(BTreeSet<String>);
 
 impl Hypothetical {
     pub(crate) fn of(design: &Scenario, registry: &Registry) -> Hypothetical {
-        Hypothetical::among(&[(design.name.clone(), design.clone())], registry)
+        Hypothetical::among([(design.name.as_str(), design)], registry)
     }
 
-    pub(crate) fn among(designs: &[(String, Scenario)], registry: &Registry) -> Hypothetical {
-        let found = designs.iter().filter(|(_, design)| is_hypothetical(design, registry));
-        Hypothetical(found.map(|(name, _)| name.clone()).collect())
+    pub(crate) fn among<'a>(
+        designs: impl IntoIterator<Item = (&'a str, &'a Scenario)>,
+        registry: &Registry,
+    ) -> Hypothetical {
+        let found = designs.into_iter().filter(|(_, design)| is_hypothetical(design, registry));
+        Hypothetical(found.map(|(name, _)| name.to_string()).collect())
     }
 
     pub(crate) fn of_assessment(assessment: &Assessment) -> Hypothetical {

@@ -18,7 +18,6 @@ pub(crate) mod run_recovery;
 pub(crate) mod service_level;
 pub mod shard;
 pub mod sweep;
-pub(crate) mod sweep_downtime;
 pub mod trace;
 pub mod validate;
 pub mod years;

@@ -16,6 +16,7 @@ mod claims;
 mod cli;
 mod compare_page;
 mod confidence;
+mod data_files;
 mod database;
 mod decisions;
 mod delayed;

@@ -12,6 +12,7 @@ pub mod decision;
 mod downtime;
 pub mod drill;
 pub mod expect;
+mod failover_time;
 pub mod finding;
 pub mod fuzz;
 pub mod gate;

@@ -204,7 +204,7 @@ impl Summary {
 }
 
 impl<T: Ord + Copy> Spread<T> {
-    fn of(sample: impl Iterator<Item = T>) -> Spread<T> {
+    pub(crate) fn of(sample: impl Iterator<Item = T>) -> Spread<T> {
         let mut sorted: Vec<T> = sample.collect();
         sorted.sort_unstable();
         Spread {

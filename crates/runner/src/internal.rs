@@ -1,10 +1,12 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
 use hadr_core::history::EventName;
+use hadr_core::model::{Names, Registry};
 use hadr_measure::evidence::{Evidence, NamedEvent};
 
 pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::Record;
+use crate::session::Session;
 
 /// The results of a run for which the released types have no field.
 pub const fn evidence(record: &Record) -> &Evidence {
@@ -19,4 +21,13 @@ pub const fn evidence_mut(record: &mut Record) -> &mut Evidence {
 pub fn events_named(record: &Record, name: EventName) -> impl Iterator<Item = &NamedEvent> {
     let events = record.evidence().named_events.0.iter();
     events.filter(move |event| EventName::named(&event.name) == name)
+}
+
+/// The names of the services and resources in the session's history.
+pub fn names(session: &Session) -> &Names {
+    &session.names
+}
+
+pub fn registry(session: &Session) -> &Registry {
+    &session.registry
 }

@@ -148,7 +148,6 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
             ci.is_requested() && !is_compare && !matches!(command, Command::Fuzz(_)),
         ),
         ("--prices", folder.prices.is_some() && !is_compare),
-        ("--format json", output.format == Format::Json && matches!(command, Command::Sweep(_))),
     ];
     if let Some((flag, _)) = unsupported.iter().find(|(_, is_unsupported)| *is_unsupported) {
         return Err(Failure::BadInput(format!(
@@ -170,7 +169,7 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         (stored.folder, stored.output, stored.ci) = (FolderArgs { prices, ..folder }, output, ci);
         &mut stored.parts
     } else if let Command::Sweep(stored) = &mut command {
-        (stored.out, stored.style, stored.cache) = (folder.out, output.style, folder.cache);
+        (stored.out, stored.output, stored.cache) = (folder.out, output, folder.cache);
         &mut stored.parts
     } else if let Command::Years(stored) = &mut command {
         (stored.out, stored.output) = (folder.out, output);
@@ -228,8 +227,9 @@ fn merge_other_release(command: Command, header: &Value, registry: Registry) -> 
         } else if let Command::Sweep(args) = &command
             && !args.screen
         {
-            let grid = args.grid(&Vocabulary::of(&registry)).unwrap_or_default();
-            if !is_original(grid.iter().map(|(_, scenario)| input_hash(scenario)).collect()) {
+            let grid = args.spec().grid(&Vocabulary::of(&registry));
+            if !is_original(grid.iter().flat_map(|grid| &grid.scenarios).map(input_hash).collect())
+            {
                 return records::sweep(args);
             }
         }

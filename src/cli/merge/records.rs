@@ -18,11 +18,14 @@ use crate::cli::compare::CompareArgs;
 use crate::cli::sweep::SweepArgs;
 use crate::cli::{Failure, Outcome};
 use crate::files::write_files;
+use crate::mode::Mode;
 use crate::report;
 use crate::report::ci::TestResult;
-use crate::report::hypothetical::Hypothetical;
+use crate::report::compare::json::with_modes;
+use crate::report::compare::runs_csv::{Labels, labelled_runs};
 use crate::report::run::text::TextOptions;
 use crate::stored::snapshot::Snapshot;
+use crate::sweep::Parameters;
 
 const INCONCLUSIVE: &str = "inconclusive: the scenario files have changed or are missing, so \
     objectives were not evaluated; restore them for the full report";
@@ -31,11 +34,11 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
     let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs())?;
     let comparison = comparison(cell_names(args, &runs[0]), args.seed, runs)?;
     let summary = summarize(&comparison);
-    let json = report::pretty(&args.parts.labelled(report::compare::json::summary(&summary)));
-    let files = [
-        ("summary.json", json.clone()),
-        ("runs.csv", args.parts.runs_csv(&comparison, &Hypothetical::default())?),
-    ];
+    let modes = modes(&comparison);
+    let json = with_modes(report::compare::json::summary(&summary), Mode::Exact, &modes);
+    let json = report::pretty(&args.parts.labelled(json));
+    let labels = Labels { release: args.parts.release(), modes: &modes, ..Labels::default() };
+    let files = [("summary.json", json.clone()), ("runs.csv", labelled_runs(&comparison, &labels))];
     write_files(&args.folder.out, &files.map(|(name, text)| (name.into(), text.into_bytes())))?;
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let options = TextOptions { paint: args.output.paint(), details: true };
@@ -58,15 +61,33 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
 }
 
 pub(super) fn sweep(args: &SweepArgs) -> Outcome {
-    let axes = args.shown_axes();
+    if args.output.format == Format::Json {
+        let message = "--format json needs the sweep's scenario files, which have changed or are \
+                       missing; restore them, or omit the flag";
+        return Err(Failure::BadInput(message.to_string()));
+    }
+    let axes = args.spec().shown_axes();
     let names = Axis::joint(&axes).values.into_iter().map(|point| (point, "unknown".to_string()));
     let comparison = comparison(names.collect(), args.seed, args.parts.merged_pieces(args.runs)?)?;
-    let csv = args.parts.runs_csv(&comparison, &Hypothetical::default())?;
+    let csv = labelled_runs(
+        &comparison,
+        &Labels {
+            release: args.parts.release(),
+            modes: &modes(&comparison),
+            parameters: Some(&Parameters::of(&axes)),
+            ..Labels::default()
+        },
+    );
     write_files(&args.out, &[("runs.csv".to_string(), csv.into_bytes())])?;
     let names = Vec::from_iter(axes.iter().map(Axis::name));
-    args.style.print(&report::sweep::table(&summarize(&comparison), &names, args.style.paint()));
+    args.output.print(&report::sweep::table(&summarize(&comparison), &names, args.output.paint()));
     print_stderr(INCONCLUSIVE);
     Err(Failure::Status(3))
+}
+
+/// Release 0.1.0 had no sparse mode.
+fn modes(comparison: &Comparison) -> Vec<Option<Mode>> {
+    vec![Some(Mode::Exact); comparison.plan.cells.len()]
 }
 
 /// The design and disaster of each record of a replication. A record names only its design, so the

@@ -9,6 +9,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, Parser};
+use hadr_campaign::compare::Comparison;
 use hadr_campaign::internal::add_runs;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
@@ -18,18 +19,18 @@ use serde_json::Value;
 
 use super::ci::CiArgs;
 use super::common::{print, print_stderr};
-use super::run::history_lines;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
 use crate::command_line::unquoted;
 use crate::compare::stopping::Stopping;
 use crate::files::{Disk, read_json};
 use crate::mode::Mode;
 use crate::report::compare::text::run_range;
+use crate::report::run::history;
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stored::snapshot::Snapshot;
 
-/// Rerun a saved run, comparison or fuzzing finding and check the result
+/// Rerun a saved run, comparison, sweep or fuzzing finding and check the result
 ///
 /// A run.json or manifest.json passes if the new history has the same digest as the saved one. It
 /// contains its input files, so it replays from any directory and ignores later edits to them. A
@@ -41,8 +42,8 @@ use crate::stored::snapshot::Snapshot;
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ReplayArgs {
-    /// One run.json or manifest.json, or any number of findings, scenarios with `[expect]`, and
-    /// directories that contain them
+    /// One run.json or manifest.json or its directory, or any number of findings, scenarios with
+    /// `[expect]`, and directories that contain them
     #[arg(required = true, value_name = "FILE")]
     pub(super) files: Vec<String>,
 
@@ -57,6 +58,9 @@ pub(super) struct ReplayArgs {
     #[command(flatten)]
     pub(super) ci: CiArgs,
 }
+
+/// The files by which a directory of results is replayed.
+const RESULT_FILES: [&str; 2] = ["manifest.json", "run.json"];
 
 /// A run that `hadr run --out` stored.
 pub(super) struct Stored {
@@ -93,6 +97,17 @@ pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
 }
 
 pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
+    if let [folder] = &args.files[..] {
+        let results = RESULT_FILES.map(|name| Path::new(folder).join(name));
+        let mut results = results.iter().filter(|path| path.is_file()).peekable();
+        if results.peek().is_some() && !corpus::has_expectations(Path::new(folder))? {
+            return results
+                .try_for_each(|path| repeat(&path.to_string_lossy(), args, registry.clone()));
+        }
+        for path in results {
+            print_stderr(&format!("note: skipped {}; replay it on its own", path.display()));
+        }
+    }
     for file in &args.files {
         if !corpus::is_corpus(file)? {
             return repeat(file, args, registry);
@@ -124,7 +139,13 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
             saved.mode = Mode::recorded_in(file, &stored)?;
             saved.jobs = args.jobs;
             saved.stopping = Stopping::of_manifest(file, &stored)?;
-            snapshot.apply(|| replay_campaign(&stored, saved, registry))
+            snapshot.apply(|| replay_comparison(&stored, saved, registry))
+        }
+        (Some("hadr.manifest/1"), Command::Sweep(mut saved)) => {
+            saved.jobs = args.jobs;
+            saved.runs = saved.runs.min(completed_runs(&stored));
+            let comparison = snapshot.apply(|| saved.simulate_again(&registry))?;
+            verify_campaign(&stored, &comparison, ["combination", "combinations"], &registry)
         }
         (schema, _) => {
             let found = schema.unwrap_or("none");
@@ -150,7 +171,7 @@ fn replay_run(file: &str, stored: &Value, spec: RunSpec, registry: Registry) -> 
         return Ok(());
     }
     print_stderr(&format!("history digest: stored {}, now {}", wanted[1], found[1]));
-    if let Some(difference) = history_difference(file, &history_lines(&history)) {
+    if let Some(difference) = history_difference(file, &history::lines(&history)) {
         print_stderr(&difference);
     }
     let scenario = saved.load(&registry)?;
@@ -212,9 +233,17 @@ fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
     Ok(())
 }
 
-fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Registry) -> Outcome {
-    // An interrupted campaign has fewer runs than its command requests.
-    saved.runs = Some(saved.runs().min(stored["runs"].as_u64().unwrap_or(u64::MAX)));
+/// An interrupted campaign has fewer runs than its command requests.
+fn completed_runs(manifest: &Value) -> u64 {
+    manifest["runs"].as_u64().unwrap_or(u64::MAX)
+}
+
+fn replay_comparison(
+    stored: &Value,
+    mut saved: compare::CompareArgs,
+    registry: Registry,
+) -> Outcome {
+    saved.runs = Some(saved.runs().min(completed_runs(stored)));
     let grid = saved.grid(&registry)?;
     let mut comparison = saved.simulate(&grid, &registry, None)?;
 
@@ -225,25 +254,34 @@ fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Re
         let counts = Vec::from_iter(counts.map(|count| count.min(limit)));
         add_runs(&mut comparison, &counts, |plan| saved.run_batch(plan, &grid, &registry, None))?;
     }
+    let nouns = ["design/disaster pair", "design/disaster pairs"];
+    verify_campaign(stored, &comparison, nouns, &registry)
+}
 
+/// Compares a repeated campaign with its manifest. `nouns` names one cell and several.
+fn verify_campaign(
+    stored: &Value,
+    comparison: &Comparison,
+    nouns: [&str; 2],
+    registry: &Registry,
+) -> Outcome {
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {
         let cells = comparison.plan.cells.len();
         let runs = run_range(comparison.fewest_runs(), comparison.plan.runs);
-        let pairs = if cells == 1 { "pair" } else { "pairs" };
+        let noun = nouns[usize::from(cells != 1)];
         let each = if cells == 1 { "" } else { " each" };
-        print(&format!(
-            "same campaign: {cells} design/disaster {pairs}, {runs}{each}, combined digest {found}"
-        ));
+        print(&format!("same campaign: {cells} {noun}, {runs}{each}, combined digest {found}"));
         return Ok(());
     }
     print_stderr(&format!("combined digest: stored {wanted}, now {found}"));
+    let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
     let changed = comparison.plan.cells.iter().zip(cells).filter_map(|(cell, before)| {
         let name = format!("{} under {}", cell.architecture, cell.disaster);
         changes::of_scenario(&name, before, cell.scenario.clone().ok())
     });
-    changes::print_causes(stored, changed, &registry);
+    changes::print_causes(stored, changed, registry);
     let pairs = comparison.plan.cells.iter().zip(&comparison.records).zip(cells);
     for ((cell, records), before) in pairs {
         let before = before["runs"].as_array().map(Vec::as_slice).unwrap_or_default();

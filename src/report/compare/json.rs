@@ -17,6 +17,7 @@ use hadr_campaign::year::Year;
 use hadr_core::engine::time::SimDuration;
 use serde_json::{Map, Value, json};
 
+use crate::mode::Mode;
 use crate::report::format::decimal::{maybe, ratio, seconds, signed};
 use crate::report::run::json::hex;
 
@@ -65,7 +66,16 @@ pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
     document
 }
 
-const fn finite(rto: Rto) -> Option<SimDuration> {
+/// Adds the `requested` mode, and the mode in which each cell ran.
+pub(crate) fn with_modes(mut document: Value, requested: Mode, cells: &[Option<Mode>]) -> Value {
+    document["mode"] = json!(requested);
+    for (at, mode) in cells.iter().enumerate() {
+        document["cells"][at]["mode"] = json!(mode);
+    }
+    document
+}
+
+pub(crate) const fn finite(rto: Rto) -> Option<SimDuration> {
     match rto {
         Rto::Lasted(span) => Some(span),
         Rto::LongerThan(_) => None,
@@ -199,7 +209,7 @@ fn decision(decision: &Decision) -> Value {
     })
 }
 
-fn cell(cell: &CellSummary) -> Value {
+pub(crate) fn cell(cell: &CellSummary) -> Value {
     let services: Map<_, _> =
         cell.services.iter().map(|one| (one.name.clone(), service(one))).collect();
     let split_brain: Map<_, _> = cell
@@ -281,7 +291,10 @@ pub(crate) fn share(share: &Share) -> Value {
 }
 
 /// A censored value is `null` with its flag set. A quantile with too few runs is `null`.
-fn spread<T: Copy + Ord>(spread: &Spread<T>, span: fn(T) -> Option<SimDuration>) -> Value {
+pub(crate) fn spread<T: Copy + Ord>(
+    spread: &Spread<T>,
+    span: fn(T) -> Option<SimDuration>,
+) -> Value {
     let value = |at: T| span(at).map_or(Value::Null, seconds);
     let quantile = |quantile: &Option<Quantile<T>>| {
         quantile.as_ref().map(|quantile| {

@@ -11,6 +11,7 @@ mod impact;
 pub mod json;
 pub mod overview;
 pub mod page;
+mod phase_columns;
 pub(crate) mod planes;
 mod planes_text;
 pub(super) mod risks;

@@ -1,13 +1,20 @@
 //! Writes `runs.csv` (RFC 4180), with one row per run and service.
 
+use std::collections::BTreeSet;
+
 use hadr_campaign::compare::{Cell, Comparison};
+use hadr_campaign::internal::{counted_runs, failover_time};
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, Rto, ServiceRecord};
 
+use super::phase_columns::PhaseColumns;
+use crate::mode::Mode;
+use crate::report::format::csv_table::{self, as_text, optional};
 use crate::report::hypothetical::Hypothetical;
 use crate::report::run::json::hex;
 use crate::report::service_level::known;
+use crate::sweep::Parameters;
 
 const HEADER: [&str; 25] = [
     "architecture",
@@ -50,49 +57,101 @@ const SERVICE_LEVEL_HEADER: [&str; 9] = [
     "not_measured",
 ];
 
-/// Renders all runs of a comparison.
+const DETAIL_HEADER: [&str; 8] = [
+    "fault_injected",
+    "counted",
+    "rto_at_least_s",
+    "rpo_at_least",
+    "dual_belief_censored",
+    "degraded_censored",
+    "failovers",
+    "failover_s",
+];
+
+/// What the records do not say about their runs. A list has an entry for each cell, or is empty.
+#[derive(Default)]
+pub(crate) struct Labels<'a> {
+    /// The release that simulated the runs, unless it is this one.
+    pub(crate) release: Option<&'a str>,
+    pub(crate) hypothetical: Option<&'a Hypothetical>,
+    pub(crate) parameters: Option<&'a Parameters>,
+    pub(crate) modes: &'a [Option<Mode>],
+    /// The commands that reproduce a run, without the seed.
+    pub(crate) commands: &'a [String],
+}
+
+/// Renders all runs of a comparison. The column `mode` is empty, because records do not have it.
 ///
 /// # Errors
-/// Propagates CSV writer errors, which are not expected for an in-memory buffer.
+/// Never fails.
 pub fn runs(comparison: &Comparison) -> Result<String, csv::Error> {
-    labelled_runs(comparison, None, &Hypothetical::default())
+    Ok(labelled_runs(comparison, &Labels::default()))
 }
 
-/// Like [`runs`], with further columns for any `release` that simulated the runs, and for any
-/// `hypothetical` designs.
-pub(crate) fn labelled_runs(
-    comparison: &Comparison,
-    release: Option<&str>,
-    hypothetical: &Hypothetical,
-) -> Result<String, csv::Error> {
-    let mut lines = csv::Writer::from_writer(Vec::new());
-    let more = [release.map(|_| "simulated_by"), hypothetical.note().map(|_| "hypothetical")];
-    lines.write_record(
-        HEADER.into_iter().chain(more.into_iter().flatten()).chain(SERVICE_LEVEL_HEADER),
-    )?;
-    for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
-        for record in records {
-            for service in &record.services {
-                let fields = line(cell, record, service);
-                let flag = hypothetical.flag(&cell.architecture).map(|flag| flag.to_string());
-                let released = fields.into_iter().chain(release.map(as_text)).chain(flag);
-                lines.write_record(released.chain(service_level(record, service)))?;
-            }
-        }
+/// Like [`runs`], with the columns that `labels` supplies.
+pub(crate) fn labelled_runs(comparison: &Comparison, labels: &Labels<'_>) -> String {
+    let services = comparison.records.iter().flatten().flat_map(|record| &record.services);
+    let phases = &PhaseColumns::of(services);
+    let optional_columns = [
+        labels.release.map(|_| "simulated_by"),
+        labels.hypothetical.and_then(Hypothetical::note).map(|_| "hypothetical"),
+    ];
+    let paths = labels.parameters.iter().flat_map(|all| &all.paths).map(String::as_str);
+    let header = HEADER
+        .into_iter()
+        .chain(optional_columns.into_iter().flatten())
+        .chain(SERVICE_LEVEL_HEADER)
+        .chain(DETAIL_HEADER)
+        .chain(phases.header())
+        .chain(paths)
+        .chain(["reproduce", "mode"]);
+
+    let cells = comparison.plan.cells.iter().zip(&comparison.records).enumerate();
+    let rows = cells.flat_map(|(index, (cell, records))| {
+        let counted = BTreeSet::from_iter(counted_runs(records).map(|record| record.seed));
+        let flag = labels.hypothetical.and_then(|all| all.flag(&cell.architecture));
+        let services = records.iter().flat_map(|run| run.services.iter().map(move |it| (run, it)));
+        services.map(move |(record, service)| {
+            let mut row = Vec::from(line(cell, record, service));
+            row.extend(labels.release.map(as_text));
+            row.extend(flag.map(|flag| flag.to_string()));
+            row.extend(service_level(record, service));
+            row.extend(details(record, service, counted.contains(&record.seed)));
+            row.extend(phases.fields(service));
+            row.extend(labels.identity(index, record));
+            row
+        })
+    });
+    csv_table::render(header.map(as_text), rows)
+}
+
+impl Labels<'_> {
+    /// The parameters, command and mode of a run of the cell at `index`.
+    fn identity(&self, index: usize, record: &Record) -> Vec<String> {
+        let values = self.parameters.and_then(|all| all.values.get(index)).into_iter().flatten();
+        let command = match self.commands.get(index) {
+            Some(command) => format!("{command} --seed {}", record.seed),
+            None => record.reproduce.clone(),
+        };
+        let mode = optional(self.modes.get(index).copied().flatten().map(Mode::name));
+        values.chain([&command, &mode]).map(|text| as_text(text)).collect()
     }
-    let bytes = lines.into_inner().map_err(|error| error.into_error())?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-/// Prefixes an apostrophe to a name that a spreadsheet would evaluate as a formula (CWE-1236).
-fn as_text(name: &str) -> String {
-    let is_formula = name.trim_start().starts_with(['=', '+', '-', '@']);
-    // A sweep's values may be negative numbers.
-    if is_formula && name.parse::<f64>().is_err() { format!("'{name}") } else { name.to_string() }
-}
-
-fn text(span: Option<SimDuration>) -> String {
-    span.map_or(String::new(), |span| span.to_string())
+fn details(record: &Record, service: &ServiceRecord, is_counted: bool) -> [String; 8] {
+    let measure = &service.measure;
+    let level = evidence(record).services.get(&service.name);
+    let has_fault = record.faults.iter().any(|fault| fault.at.is_some());
+    [
+        (has_fault && !record.faults_were_ineffective()).to_string(),
+        is_counted.to_string(),
+        optional(measure.rto.censored().then(|| measure.rto.span())),
+        measure.loss.is_some_and(|loss| loss.rpo_at_least).to_string(),
+        record.split_brain.iter().any(|resource| resource.found.dual_is_open).to_string(),
+        optional(level.map(|level| level.degradation.is_some_and(|one| one.is_open))),
+        record.failovers.len().to_string(),
+        optional(failover_time(record, service)),
+    ]
 }
 
 /// Empty for a run that an earlier release stored.
@@ -101,12 +160,12 @@ fn service_level(record: &Record, service: &ServiceRecord) -> [String; 9] {
         return Default::default();
     };
     [
-        text(known(level, level.rto())),
+        optional(known(level, level.rto())),
         level.is_down().to_string(),
-        text(known(level, level.downtime())),
+        optional(known(level, level.downtime())),
         level.interruptions.len().to_string(),
         level.degradation.map_or(0, |one| one.share_ppm).to_string(),
-        text(level.degradation.map(|one| one.added_delay)),
+        optional(level.degradation.map(|one| one.added_delay)),
         level.degradation.map_or(SimDuration::ZERO, |one| one.duration).to_string(),
         level.unobserved.to_string(),
         unmeasured(record, service),
@@ -137,15 +196,15 @@ fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
             Rto::LongerThan(_) => String::new(),
         },
         measure.rto.censored().to_string(),
-        text(measure.rto_first),
-        text(measure.ack_gap),
+        optional(measure.rto_first),
+        optional(measure.ack_gap),
         measure.worst.is_some().to_string(),
         measure.outages.len().to_string(),
         measure.unavailable.to_string(),
         measure.acked.to_string(),
         measure.failed.to_string(),
         measure.unknown.to_string(),
-        text(loss.and_then(|loss| loss.rpo)),
+        optional(loss.and_then(|loss| loss.rpo)),
         loss.is_some_and(|loss| loss.rpo.is_none()).to_string(),
         loss.map_or(0, |loss| loss.lost_ops).to_string(),
         loss.map_or(0, |loss| loss.lost_bytes).to_string(),

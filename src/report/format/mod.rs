@@ -1,6 +1,7 @@
-//! Formatting that all reports share: numbers, columns, colours, labels and HTML.
+//! Formatting that all reports share: numbers, columns, colours, labels, CSV and HTML.
 
 pub mod columns;
+pub(crate) mod csv_table;
 pub mod decimal;
 pub(super) mod html;
 pub(crate) mod labels;

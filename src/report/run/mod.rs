@@ -1,6 +1,7 @@
 //! Output of `hadr run`.
 
 mod harms;
+pub(crate) mod history;
 pub mod json;
 pub(crate) mod metrics;
 pub mod page;

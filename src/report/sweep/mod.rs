@@ -1,4 +1,10 @@
-//! Renders sweep results and sensitivity rankings as text.
+//! Output of `hadr sweep`. This file renders its main tables and sensitivity rankings as text.
+
+mod downtime;
+pub(crate) mod json;
+mod medians;
+pub(crate) mod results;
+pub(crate) mod summary_csv;
 
 use std::collections::{BTreeMap, BTreeSet};
 

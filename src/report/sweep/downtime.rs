@@ -6,11 +6,11 @@ use hadr_core::engine::time::SimDuration;
 use hadr_measure::Rto;
 use hadr_runner::Record;
 
-use super::format::paint::{Ink, Paint};
-use super::format::{columns, decimal};
+use crate::report::format::paint::{Ink, Paint};
+use crate::report::format::{columns, decimal};
 
 /// Returns `None` unless some run had several outages. `records` has the runs of each point.
-pub(crate) fn table<'a>(
+pub(super) fn table<'a>(
     points: impl Iterator<Item = &'a str>,
     records: &[Vec<Record>],
     paint: Paint,
