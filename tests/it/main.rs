@@ -78,6 +78,7 @@ mod progress;
 mod raft_zookeeper;
 mod removed_roles;
 mod replacing_outputs;
+mod research_guide;
 mod research_journals;
 mod resources;
 mod run_cache;
