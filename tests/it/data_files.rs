@@ -180,7 +180,8 @@ fn result_folders_replay_without_their_inputs() {
     folder.file("sweep/manifest.json", &manifest.to_string());
     folder.expect("replay sweep", 1, "first difference: 9s under as it is, seed 1");
 
-    // A stored result must not hide the regression tests beside it.
+    // A stored result must not hide the regression tests beside it, which cannot be disasters.
+    std::fs::remove_file(folder.path("kill.toml")).unwrap();
     folder.file("case.toml", &format!("expect.verdict = 'violated'\n{SMALL}{KILL}"));
     folder.expect("replay .", 1, "note: skipped ./run.json");
 }
