@@ -31,7 +31,7 @@ fn execute(folder: &Folder, [program, flag, script]: [&str; 3]) -> String {
 }
 
 #[test]
-#[ignore = "needs pandas; run by .ci/run"]
+#[ignore = "run by .ci/run: needs pandas"]
 fn sweep_leads_to_a_plot_and_a_replayed_outlier() {
     let folder = Folder::new();
     folder.file("examples/analysis/plot_sweep.py", SCRIPT);
