@@ -51,7 +51,9 @@ impl<'a> Inputs<'a> {
                 inputs.files.extend(args.baseline.clone().map(|file| (file, &[][..])));
                 inputs
             }
-            Command::Sweep(args) => Inputs::new(&args.files, &args.set.sets, args.style.quiet),
+            Command::Sweep(args) => {
+                Inputs::new(&args.files, &args.set.sets, args.output.style.quiet)
+            }
             Command::Years(args) => {
                 Inputs::new(from_ref(&args.design), &args.set.sets, args.output.style.quiet)
             }

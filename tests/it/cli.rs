@@ -402,7 +402,7 @@ fn compare_defaults_to_builtin_designs() {
     let out = folder.path("out").to_string_lossy().into_owned();
     let fewer = ["run.warm_up=2m", "run.horizon=3m", "fault.0.at=1s"];
     let sets = fewer.map(|set| ["--set", set]).concat();
-    let compare = ["compare", "--runs", "1", "--out", &out];
+    let compare = ["compare", "--runs", "1", "--mode", "sparse", "--out", &out];
     let (text, stderr, status) = outcome(&[&compare[..], &sets].concat());
     let notice = "Comparing 8 designs under 41 disasters: 301 runs.\n\
                   For a result in about a minute, use `hadr compare overview`.\n";
