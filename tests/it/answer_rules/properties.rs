@@ -8,7 +8,6 @@ use super::designs::Layout::{Cold, EmptyStandby, ReversedJob, SingleSite, Stretc
 use super::designs::{Design, HDFS, KAFKA, KUDU, SYSTEMS, ZOOKEEPER};
 use super::{Case, NEVER, SNAPSHOTS, admin, computed, deletion, fault, site_loss, targets};
 use crate::choices::Choices;
-use crate::choices::Choices;
 
 const YEAR_S: u64 = 365 * 86_400;
 
