@@ -62,6 +62,18 @@ pub(crate) fn read_first_meaning(
     }
 }
 
+/// Whether some of the disasters apply only to `first`, and none only to the `present` design.
+pub(crate) fn needs_first_meaning<'a>(
+    present: &Scenario,
+    first: &Scenario,
+    disasters: impl Iterator<Item = &'a Disaster>,
+    vocabulary: &Vocabulary,
+) -> bool {
+    let applies = |it| [present, first].map(|design| design.with_disaster(it, vocabulary).is_ok());
+    let found = Vec::from_iter(disasters.map(applies));
+    found.contains(&[false, true]) && !found.contains(&[true, false])
+}
+
 /// Applies a disaster to a design, or else to the result of `first_meaning`.
 pub(crate) fn apply_disaster(
     design: &Scenario,

@@ -9,13 +9,15 @@ use hadr_check::internal::oversized_quorums;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::internal::{FIRST_MEANING_NOTE, Reading, Request};
-use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
+use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use super::common::print_stderr;
 use super::run_args::RunSpecArgs;
 use super::{Command, Failure, Outcome};
 use crate::files::Disk;
-use crate::load::{design_overrides, is_disaster_override, read_first_meaning};
+use crate::load::{
+    design_overrides, is_disaster_override, needs_first_meaning, read_first_meaning,
+};
 use crate::{Error, builtin};
 
 /// The scenario files of a command.
@@ -114,11 +116,9 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
 
     for (path, sets, design) in &designs {
         warn_about_quorums(path, design, vocabulary);
-        let applies =
-            |design: &Scenario, it: &Disaster| design.with_disaster(it, vocabulary).is_ok();
         if let Some(first) = read_first_meaning(path, sets, vocabulary)
             && designs.iter().all(|(.., other)| other.hash != first.hash)
-            && disasters.iter().any(|it| !applies(design, it) && applies(&first, it))
+            && needs_first_meaning(design, &first, disasters.iter(), vocabulary)
         {
             print_stderr(&format!("note: {path}: {FIRST_MEANING_NOTE}"));
         }

@@ -17,6 +17,11 @@ const ADDRESS: &str = "database-address";
 
 pub(super) const RULES: &[Rule] = &[
     Rule {
+        applies: emulates_row_store,
+        warning: "the Metastore runs on a relational database without transactions \
+                  (hms-autocommit), not on Kudu or HBase",
+    },
+    Rule {
         applies: restarts_writable_replica,
         warning: "a restarted database replica stays read-only in the model; without read_only = \
                   ON, a real one accepts writes",
@@ -159,6 +164,14 @@ fn old_primary_keeps_address(plan: &Plan<'_>) -> bool {
         && can_promote(plan)
         && (replica_sets(plan).into_iter().any(is_cut_off_with_clients)
             || plan.all(POSTGRESQL).any(is_unfenced))
+}
+
+/// This also tells the user when `hms-on-kudu` has the meaning of the first release.
+fn emulates_row_store(plan: &Plan<'_>) -> bool {
+    let has_transactions = |metastore| {
+        plan.setting(metastore, hadr_hms::keys::RAW_STORE_IMPL).ends_with(".ObjectStore")
+    };
+    plan.scenario.metastore_store().is_none() && !plan.all("metastore").all(has_transactions)
 }
 
 fn watchdog_spares_host(plan: &Plan<'_>) -> bool {

@@ -161,6 +161,12 @@ fn old_primary_keeps_its_clients() {
 }
 
 #[test]
+fn database_in_place_of_a_row_store() {
+    let others = [MYSQL, case("architectures/hms/hms-on-kudu")];
+    case("architectures/hms/hms-autocommit").warns("not on Kudu", &others);
+}
+
+#[test]
 fn watchdog_on_a_shared_host() {
     let alone =
         POSTGRESQL.set("config.patroni.watchdog.mode=required").fault("stop", PRIMARY, "2m");

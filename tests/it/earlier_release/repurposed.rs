@@ -57,25 +57,39 @@ fn including_file_gets_the_design_that_it_needs() {
 }
 
 #[test]
-fn comparison_has_results_for_disasters_of_both_releases() {
+fn comparison_uses_one_design_for_all_disasters() {
     let folder = folder();
-    let compare =
-        |designs: &str| format!("compare {designs} database.toml kudu.toml {SHORT} --runs 2");
+    folder.file("metastore.toml", &kill("metastore"));
+    let compare = |files: &str| format!("compare {files} database.toml {SHORT} --runs 2");
     let result = || serde_json::from_str::<Value>(&folder.read("out/summary.json")).unwrap();
     let simulated = || folder.read("out/runs.csv").lines().skip(1).count();
 
-    folder.expect(&format!("{} --out out", compare(KUDU)), 0, NOTE);
-    let (cells, runs) = (result()["cells"].clone(), simulated());
-    assert_eq!(runs, 4);
+    folder.expect(
+        &format!("{} --out out", compare(&format!("{AUTOCOMMIT} metastore.toml"))),
+        0,
+        "",
+    );
+    let cost = result()["assessment"]["designs"][0]["annual_cost"].clone();
+    let first_release = compare(&format!("{KUDU} metastore.toml"));
+    folder.expect(&format!("{first_release} --out out"), 0, NOTE);
+    assert!(!cost.is_null() && result()["assessment"]["designs"][0]["annual_cost"] == cost);
+    assert!(result()["warnings"].to_string().contains("hms-autocommit"));
+    let cells = result()["cells"].clone();
+    assert_eq!(simulated(), 4);
+    assert_eq!(folder.read("out/runs.csv").matches(&format!("run {AUTOCOMMIT} ")).count(), 4);
+
     for shard in [1, 2] {
-        folder.run(&format!("{} --shard {shard}/2 --out parts", compare(KUDU)));
+        folder.run(&format!("{first_release} --shard {shard}/2 --out parts"));
     }
     let merge = "merge parts/shard-1-of-2.jsonl parts/shard-2-of-2.jsonl --out out";
     assert_eq!(folder.run(merge).0, 0);
     assert_eq!(result()["cells"], cells);
 
-    // Beside its successor, the design stands only for Kudu.
-    let both = compare(&format!("{KUDU} {AUTOCOMMIT}"));
-    assert!(!folder.run(&format!("{both} --out out")).1.contains(NOTE));
-    assert_eq!(simulated(), 4);
+    // Under a disaster for Kudu, or beside its successor, the design stands only for Kudu.
+    for other in ["kudu.toml", AUTOCOMMIT] {
+        let (status, text) =
+            folder.run(&format!("{} --out out", compare(&format!("{KUDU} {other}"))));
+        assert!(status == 0 && !text.contains(NOTE), "{text}");
+        assert_eq!(simulated(), 2);
+    }
 }
