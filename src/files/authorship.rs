@@ -15,15 +15,22 @@ use super::{FILE_BYTES_MAX, scenario_stamp};
 const HEAD_BYTES: u64 = 65_536;
 const SCHEMA: &str = r#""hadr.*/%""#;
 
-/// The first columns of each table.
-const CSV_HEADERS: &[&str] = &[
-    "architecture,disaster,seed,service,rto_s,rto_censored,rto_first_s,ack_gap_s,noticed,outages,\
-     unavailable_s,acked,failed,unknown,rpo_s,rpo_censored,lost_acked,lost_bytes,\
-     split_brain_grade,dual_belief_s,stale_reads,conflicting_writes,verdict,digest,history_digest",
-    "request,client,service,start_s,end_s,latency_s,outcome,censored,write,bytes,lost",
-    "at_s,event,process,name,service,request,outcome,resource,role,term,position,message",
-    "architecture,disaster,service,measure,quantile,runs,censored_runs,estimate_s,lower_s,upper_s",
+/// The first columns of each table, and the columns that may end it if there are more.
+const CSV_HEADERS: &[(&str, &[&str])] = &[
+    (
+        "architecture,disaster,seed,service,rto_s,rto_censored,rto_first_s,ack_gap_s,noticed,\
+         outages,unavailable_s,acked,failed,unknown,rpo_s,rpo_censored,lost_acked,lost_bytes,\
+         split_brain_grade,dual_belief_s,stale_reads,conflicting_writes,verdict,digest,\
+         history_digest",
+        &["simulated_by", "hypothetical", "not_measured", "mode"],
+    ),
+    ("request,client,service,start_s,end_s,latency_s,outcome,censored,write,bytes,lost", &[]),
+    ("at_s,event,process,name,service,request,outcome,resource,role,term,position,message", &[]),
 ];
+
+/// A sweep's summary ends with the swept parameters.
+const SWEEP_SUMMARY_HEADER: &str = "architecture,disaster,service,measure,quantile,runs,\
+    censored_runs,estimate_s,lower_s,upper_s,status,";
 
 /// How each kind of file starts, as patterns of [`starts_like`].
 const SIGNATURES: &[(Kind, &str)] = &[
@@ -120,7 +127,7 @@ fn read(path: &Path) -> io::Result<Vec<u8>> {
 fn recognise(text: &str) -> Option<Kind> {
     type Test = fn(&str) -> bool;
     const TESTS: [(Kind, Test); 10] = [
-        (Kind::Csv, |text| CSV_HEADERS.iter().any(|header| text.starts_with(header))),
+        (Kind::Csv, is_table),
         (Kind::Finding, is_finding),
         (Kind::Html, is_page),
         (Kind::Json, is_report),
@@ -164,6 +171,20 @@ pub(crate) fn episode_name(content: &[u8]) -> String {
 
 fn is_episode(path: &Path, content: &[u8]) -> bool {
     path.ends_with(episode_name(content))
+}
+
+/// A column that the user has appended makes the table the user's.
+fn is_table(text: &str) -> bool {
+    let header = text.lines().next().unwrap_or_default();
+    if let Some(parameters) = header.strip_prefix(SWEEP_SUMMARY_HEADER) {
+        const TOP_LEVEL: [&str; 6] = ["about", "every", "fault", "name", "objectives", "workload"];
+        return parameters.split(',').all(|path| path.contains('.') || TOP_LEVEL.contains(&path));
+    }
+
+    let last = header.rsplit(',').next().unwrap_or_default();
+    CSV_HEADERS.iter().any(|(start, ends)| {
+        header.strip_prefix(start).is_some_and(|rest| rest.is_empty() || ends.contains(&last))
+    })
 }
 
 fn is_finding(text: &str) -> bool {

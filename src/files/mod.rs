@@ -4,7 +4,7 @@ pub(crate) mod authorship;
 pub(crate) mod destination;
 pub(crate) mod guard;
 pub(crate) mod scenario_stamp;
-mod stale_plots;
+mod stale_outputs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -175,10 +175,10 @@ fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
     })
 }
 
-/// Writes a result into a folder, and removes the plots of the result that it replaces.
+/// Writes a result into a folder, and removes what is left of the result that it replaces.
 pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<(), Error> {
     if let [(name, content)] = files
-        && stale_plots::find(folder, files).is_empty()
+        && stale_outputs::find(folder, files).is_empty()
     {
         return write_file(&folder.join(name), content);
     }
@@ -189,11 +189,11 @@ pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<
     let lock = File::options().append(true).create(true).open(&lock_path);
     let _lock = lock.inspect(|file| drop(file.lock()));
 
-    let stale = stale_plots::find(folder, files);
+    let stale = stale_outputs::find(folder, files);
     let files = BTreeMap::from_iter(files.iter().map(|(name, text)| (folder.join(name), text)));
     let written = write_together(&Vec::from_iter(files));
 
-    stale.iter().filter(|_| written.is_ok()).for_each(|path| remove_own(path, Kind::Plot));
+    stale.iter().filter(|_| written.is_ok()).for_each(|(path, kind)| remove_own(path, *kind));
     if Content::at(&lock_path) == Content::Nothing {
         let _ignored = std::fs::remove_file(lock_path);
     }

@@ -121,7 +121,8 @@ fn fuzz_and_replay_replace_only_their_own() {
     let score = "fuzz zk.toml --score ZOOKEEPER-1154 --roots 1 --runs 1 --out out";
     assert_replaces_only_its_own(&folder, score, 2);
 
-    assert_replaces_only_its_own(&folder, "replay drill.toml --junit out/j --sarif out/s", 2);
+    let replay = "replay builtin/cases/nn-process-kill.toml --junit out/j --sarif out/s";
+    assert_replaces_only_its_own(&folder, replay, 2);
 }
 
 #[test]
@@ -166,6 +167,40 @@ fn files_of_the_same_format_are_kept() {
         folder.expect(command, 2, "--force");
         assert_eq!(folder.read(name), text);
     }
+}
+
+#[test]
+fn table_with_an_added_column_is_kept() {
+    let folder = inputs();
+    let sweep = "sweep drill.toml --over fault.0.for=2s,9s --runs 1 --out out";
+    let run = "run drill.toml --out out";
+    for (command, name) in
+        [(sweep, "runs"), (sweep, "summary"), (run, "requests"), (run, "history")]
+    {
+        folder.run(&format!("{command} --force"));
+        let name = format!("out/{name}.csv");
+        let edited = folder.read(&name).replace('\n', ",notes\n");
+        folder.file(&name, &edited);
+        folder.expect(command, 2, &name);
+        assert_eq!(folder.read(&name), edited);
+    }
+}
+
+#[test]
+fn sweep_and_comparison_leave_nothing_of_each_other() {
+    let folder = inputs();
+    let sweep = "sweep drill.toml --over fault.0.for=2s,9s --runs 1 --out out";
+    let compare = "compare a.toml kill.toml --runs 1 --out out";
+    let names_after = |command| {
+        folder.expect(command, 0, "");
+        Vec::from_iter(contents(&folder.path("out")).into_keys())
+    };
+    let of_sweep = names_after(sweep);
+    let after_sweep = names_after(compare);
+    assert_eq!(names_after(sweep), of_sweep);
+
+    fs::remove_dir_all(folder.path("out")).unwrap();
+    assert_eq!(names_after(compare), after_sweep);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Finds the plots of the result that a new one replaces.
+//! Finds the files of a replaced result that the new one does not overwrite.
 //!
 //! Their names are derived from the earlier result's data, so the user's own files are never among
 //! them.
@@ -8,29 +8,42 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use super::authorship::Kind;
 use crate::report::plots::file_stem;
 
-/// The plots in `folder` that belong to an earlier result of the command that writes `files`, and
-/// that it does not replace.
-pub(super) fn find(folder: &Path, files: &[(String, Vec<u8>)]) -> Vec<PathBuf> {
+/// The files in `folder` that belong to the result that `files` replaces, and are not among them.
+pub(super) fn find(folder: &Path, files: &[(String, Vec<u8>)]) -> Vec<(PathBuf, Kind)> {
     let writes = |name: &str| files.iter().any(|(written, _)| written == name);
     let read = |name: &str| {
         let path = Some(folder.join(name)).filter(|path| path.is_file());
         path.and_then(|path| std::fs::read(path).ok()).unwrap_or_default()
     };
     let json = |name: &str| serde_json::from_slice::<Value>(&read(name)).unwrap_or_default();
-    let (subfolder, stems) = if writes("manifest.json") && writes("report.html") {
-        ("plots/", of_comparison(&json("summary.json")))
-    } else if writes("validation.json") {
-        ("plots/", of_validation(&json("validation.json")))
-    } else if writes("summary.csv") || writes("runs.csv") && !writes("summary.json") {
-        ("", of_sweep(&read("runs.csv")))
-    } else {
-        return Vec::new();
+    let plots = |subfolder: &'static str, stems: BTreeSet<String>| {
+        let name = move |stem: String| format!("{subfolder}{}.svg", file_stem(&stem));
+        stems.into_iter().map(move |stem| (name(stem), Kind::Plot))
     };
-    let names = stems.iter().map(|stem| format!("{subfolder}{}.svg", file_stem(stem)));
-    let stale = names.filter(|name| !writes(name) && folder.join(name).is_file());
-    stale.map(|name| folder.join(name)).collect()
+
+    let mut earlier = Vec::new();
+    if writes("validation.json") {
+        earlier.extend(plots("plots/", of_validation(&json("validation.json"))));
+    }
+    // Comparisons and sweeps share this file, so each can replace the other.
+    if writes("runs.csv") {
+        let summary = json("summary.json");
+        if summary["schema"] == "hadr.compare/1" {
+            earlier.extend(plots("plots/", of_comparison(&summary)));
+            // An assessment's page has the same name.
+            let has_page = !folder.join("assessment.json").exists();
+            earlier.extend(has_page.then(|| ("report.html".to_string(), Kind::Html)));
+        } else {
+            earlier.extend(plots("", of_sweep(&read("runs.csv"))));
+            earlier.push(("summary.csv".to_string(), Kind::Csv));
+        }
+    }
+
+    let stale = earlier.into_iter().filter(|(name, _)| !writes(name));
+    stale.map(|(name, kind)| (folder.join(name), kind)).filter(|(path, _)| path.is_file()).collect()
 }
 
 fn of_comparison(summary: &Value) -> BTreeSet<String> {
