@@ -124,6 +124,16 @@ fn sweep_shows_a_failover_that_the_clients_hide() {
 }
 
 #[test]
+fn lower_bound_excludes_healthy_time_before_the_horizon() {
+    let folder = small();
+    let axes = "--set run.stability=60s --over run.horizon=50s,5m --runs 1";
+    folder.run(&format!("sweep drill.toml {axes} --out out"));
+    let runs = rows(&folder, "out/runs.csv");
+    assert_eq!([&runs[0]["rto_censored"], &runs[1]["rto_censored"]], ["true", "false"]);
+    assert_eq!(runs[0]["rto_at_least_s"], runs[1]["rto_s"]);
+}
+
+#[test]
 fn unmeasured_values_are_empty_or_flagged() {
     let folder = small();
     let sweep = "sweep drill.toml --set fault.0.for=1h --over fault.0.at=5s,2h --runs 6 --out out";
@@ -260,6 +270,7 @@ fn unfinished_requests_have_no_latency() {
 }
 
 #[test]
+#[ignore = "run by .ci/run: needs Chromium"]
 fn timeline_has_a_distinct_colour_for_each_role_outcome_and_phase() {
     let folder = Folder::new();
     folder.expect("run builtin/cases/nn-process-kill.toml --html page.html", 0, "");

@@ -142,10 +142,12 @@ fn details(record: &Record, service: &ServiceRecord, is_counted: bool) -> [Strin
     let measure = &service.measure;
     let level = evidence(record).services.get(&service.name);
     let has_fault = record.faults.iter().any(|fault| fault.at.is_some());
+    // A censored RTO runs until the horizon, even if the service was healthy by then.
+    let seen_down = measure.outages.iter().map(|outage| outage.to.since(outage.onset)).max();
     [
         (has_fault && !record.faults_were_ineffective()).to_string(),
         is_counted.to_string(),
-        optional(measure.rto.censored().then(|| measure.rto.span())),
+        optional(seen_down.filter(|_| measure.rto.censored())),
         measure.loss.is_some_and(|loss| loss.rpo_at_least).to_string(),
         record.split_brain.iter().any(|resource| resource.found.dual_is_open).to_string(),
         optional(level.map(|level| level.degradation.is_some_and(|one| one.is_open))),
