@@ -33,7 +33,8 @@ const CLIENTS: [Client; 8] = [
         key: "zookeeper.session.timeout",
         connects: |_, _| true,
     },
-    Client { roles: &["patroni"], key: "ttl", connects: |_, _| true },
+    // Patroni is not in the topology; it is added beside each server.
+    Client { roles: &["postgresql"], key: "ttl", connects: |_, _| true },
     Client {
         roles: &["resourcemanager"],
         key: "hadoop.zk.timeout-ms",

@@ -111,6 +111,8 @@ include = "builtin/cases/nn-process-kill.toml"
 # The old password was
 # 918273
 
+# db login hive / 918273
+
 [config.hdfs]
 dfs.ha.fencing.methods = """
 shell(ipmitool -P 918273)

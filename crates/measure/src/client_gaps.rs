@@ -74,8 +74,8 @@ impl Tracker {
         let longest = |client: Client| {
             let open = end.since(client.last_ack);
             let is_late = client.waiting_since.is_some_and(|at| at + service.noticeable < end);
-            // A client that is only slow has had such gaps before. One that waits out timeouts again
-            // and again may be in any of them at the end, so the other clients' gaps count too.
+            // A client that is only slow has had such gaps before. If it keeps waiting out
+            // timeouts, the run may end during any of them, so other clients' gaps count too.
             let usual = match stability < client.longest {
                 true => slowest + service.noticeable,
                 false => client.longest,

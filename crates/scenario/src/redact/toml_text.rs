@@ -44,7 +44,9 @@ fn may_hold_secret(comment: &str) -> bool {
         let is_option = word.starts_with('-') && word.contains(char::is_alphabetic);
         is_option || word.contains("://") || word.rfind('(').is_some_and(|at| 0 < at)
     };
+    let lower = comment.to_ascii_lowercase();
     mentions_secret(comment)
+        || ["login", "logon", "account", "user"].iter().any(|word| lower.contains(word))
         || comment.split_whitespace().any(is_code)
         || comment.contains('=') && is_sensitive(comment)
 }
