@@ -117,7 +117,13 @@ fn aborted_fuzz_run_is_saved_and_replays() {
         "{text}"
     );
     assert!(stderr.contains(&format!("hadr replay {out}/given-up")), "{stderr}");
-    let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
+
+    // `replay` applies the default limit, which only a busier run exceeds.
+    let saved = kept[0].to_string_lossy();
+    let (text, _, status) = outcome(&["replay", &saved, "--runs", "1"]);
+    assert!(status == 0 && text.contains("also with 1 of 1 other fault timings"), "{text}");
+    folder.file(&saved, &folder.read(&saved).replace("2000/s", "8000/s"));
+    let (text, _, status) = outcome(&["replay", &saved, "--runs", "1"]);
     assert!(status == 0 && text.contains("in this run, which is too long"), "{text}");
 }
 
