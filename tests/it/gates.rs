@@ -118,12 +118,23 @@ fn aborted_fuzz_run_is_saved_and_replays() {
     );
     assert!(stderr.contains(&format!("hadr replay {out}/given-up")), "{stderr}");
 
-    // `replay` applies the default limit, which only a busier run exceeds.
+    // File names depend on the temporary folder, so the first file has any of the schedules.
     let saved = kept[0].to_string_lossy();
-    let (text, _, status) = outcome(&["replay", &saved, "--runs", "1"]);
+    let finding = folder.read(&saved);
+    let (head, tail) = (finding.find("[[fault]]").unwrap(), finding.find("[expect]").unwrap());
+    let replay = |rate: &str, at: &str| {
+        let kill =
+            format!("fault = [{{ kind = 'kill', target = 'zk1', at = '{at}', for = '1s' }}]");
+        let design = finding[..head].replace("2000/s", rate);
+        folder.file(&saved, &format!("{design}{kill}\n{}", &finding[tail..]));
+        outcome(&["replay", &saved, "--runs", "1"])
+    };
+    assert_eq!(outcome(&["replay", &saved, "--runs", "0"]).2, 0);
+
+    // `replay` applies the default limit, which only a busier run exceeds.
+    let (text, _, status) = replay("100/s", "5s");
     assert!(status == 0 && text.contains("also with 1 of 1 other fault timings"), "{text}");
-    folder.file(&saved, &folder.read(&saved).replace("2000/s", "8000/s"));
-    let (text, _, status) = outcome(&["replay", &saved, "--runs", "1"]);
+    let (text, _, status) = replay("8000/s", "40s");
     assert!(status == 0 && text.contains("in this run, which is too long"), "{text}");
 }
 
