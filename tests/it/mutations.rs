@@ -103,6 +103,8 @@ fn run(executables: &[Executable], test: &str, mutation: &str) -> Result<(), Str
             .env("CARGO_MANIFEST_DIR", &executable.package_folder)
             .env(NAMED_CASES, test)
             .env("HADR_MUTATION", mutation)
+            // A failure is the expected result, and must leave no regression file.
+            .env("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1")
             .output()
             .unwrap();
         if !output.status.success() {
