@@ -256,6 +256,9 @@ impl Process for Database {
         let Some(node) = &self.node else { return Report::Starting.export(scrape) };
         let blocked = node.sessions.values().filter(|session| session.blocked.is_some());
         Report::LockWaits(blocked.count() as u64).export(scrape);
+        let sessions = node.sessions.values().filter(|session| session.blocked.is_none());
+        let holders = sessions.filter(|session| node.store.holds_lock(session.trx));
+        Report::LockHolders(holders.map(|session| session.client.0).collect()).export(scrape);
         Report::ReplicaWaits(node.commits.unreplicated() as u64).export(scrape);
     }
 

@@ -49,6 +49,8 @@ pub enum Report {
     LowOnSpace,
     /// This many sessions are waiting for a lock.
     LockWaits(u64),
+    /// The IDs of the clients whose open transactions hold row locks and wait for none.
+    LockHolders(Vec<u32>),
     /// This many commits are waiting for a replica.
     ReplicaWaits(u64),
     /// The last Kerberos login failed.

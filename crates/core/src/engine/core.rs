@@ -238,6 +238,8 @@ pub(super) struct Core {
     pub(super) message_trace: Option<Log<TracedMessage>>,
     pub(super) traced_messages_max: usize,
     pub(super) errors: Vec<super::error_log::LoggedError>,
+    /// `None` unless the lines are kept.
+    pub(super) log_lines: Option<Vec<super::process_log::LogLine>>,
     /// Whether interception, counting or tracing is on. Cached because every send checks it.
     pub(super) watches_messages: bool,
     pub(super) limit_hit: Option<&'static str>,
@@ -303,6 +305,7 @@ impl Core {
             message_trace: None,
             traced_messages_max: super::limits::CAUSES_MAX,
             errors: Vec::new(),
+            log_lines: None,
             watches_messages: false,
             limit_hit: None,
             events_max: super::limits::EVENTS_PER_RUN_MAX,

@@ -26,6 +26,7 @@ mod pause;
 #[doc(hidden)]
 pub mod pods;
 pub mod process;
+pub(crate) mod process_log;
 pub mod queue;
 pub mod random;
 mod resource;

@@ -1,7 +1,13 @@
 //! Items that only sibling crates use. They are not part of hadr's API.
 
 pub mod port_check;
+pub mod programs;
 pub mod restart;
 pub mod serving_site;
 
+pub use crate::engine::ctx::true_time::true_time;
 pub use crate::engine::network::tcp::kept_addresses::{confirm_address, keep_addresses};
+pub use crate::engine::network::tcp::stalled::{
+    StalledConnection, is_half_open, stalled_connections,
+};
+pub use crate::engine::process_log::{LogLine, keep_log_lines, log_line, log_lines};

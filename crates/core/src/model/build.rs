@@ -7,6 +7,7 @@ use crate::engine::config::Config;
 use crate::engine::id::{HostId, ProcessId, RackId};
 use crate::engine::time::SimDuration;
 use crate::history::{ResourceName, ServiceName};
+use crate::internal::programs::Programs;
 
 /// A process with its location and configuration.
 #[derive(Clone, Debug)]
@@ -143,6 +144,7 @@ pub struct Build<'a> {
     pub system: &'static str,
     sizes: &'a BTreeMap<String, u64>,
     names: &'a mut Names,
+    pub(crate) programs: Option<&'a Programs>,
 }
 
 /// The interned names of a run.
@@ -173,7 +175,7 @@ impl<'a> Build<'a> {
         sizes: &'a BTreeMap<String, u64>,
         names: &'a mut Names,
     ) -> Build<'a> {
-        Build { population, seed, plants, system: "", sizes, names }
+        Build { population, seed, plants, system: "", sizes, names, programs: None }
     }
 
     /// Interns the name of a resource that can have only one holder.

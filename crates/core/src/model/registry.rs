@@ -11,6 +11,7 @@ use crate::engine::process::{Process, Tracepoint};
 use crate::engine::trigger::DISK_WRITE;
 use crate::engine::world::World;
 use crate::history::{self, EventName};
+use crate::internal::programs::Programs;
 use crate::protocol::{Bug, Difficulty};
 
 /// Everything that scenarios, the runner, listings and reports know about a system. Tables are
@@ -342,6 +343,7 @@ pub struct Companion {
 #[derive(Clone)]
 pub struct Registry {
     systems: Vec<System>,
+    pub(crate) programs: Programs,
 }
 
 /// The list behind [`Registry::builtin`]. The `hadr` crate supplies it at link time, so that this
@@ -356,18 +358,15 @@ impl Registry {
     ///
     /// # Panics
     /// If the program does not link the `hadr` crate, which supplies the list.
-    /// The systems that come with hadr.
-    ///
-    /// # Panics
-    /// If the program does not link the `hadr` crate, which supplies the list.
     pub fn builtin() -> Registry {
         let builtin = inventory::iter::<BuiltinSystems>().next();
-        Registry { systems: builtin.expect("the `hadr` crate is linked").0.to_vec() }
+        let systems = builtin.expect("the `hadr` crate is linked").0.to_vec();
+        Registry { systems, programs: Programs::new() }
     }
 
     /// A registry without systems.
     pub const fn empty() -> Registry {
-        Registry { systems: Vec::new() }
+        Registry { systems: Vec::new(), programs: Programs::new() }
     }
 
     /// Adds a system.

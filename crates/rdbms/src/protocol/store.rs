@@ -57,6 +57,10 @@ impl<K: Ord + Copy, V: Copy> Store<K, V> {
         lock.holder == trx
     }
 
+    pub(crate) fn holds_lock(&self, trx: Trx) -> bool {
+        self.locks.values().any(|lock| lock.holder == trx)
+    }
+
     /// Changes a row that the transaction has locked.
     pub fn change(&mut self, trx: Trx, row: K, content: Option<V>) {
         self.open.entry(trx).or_default().push((row, content));

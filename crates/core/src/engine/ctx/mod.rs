@@ -6,6 +6,7 @@
 mod agent;
 pub mod handshake;
 mod timers;
+pub(crate) mod true_time;
 
 use super::core::{Core, Listener};
 use super::effects::Effect;

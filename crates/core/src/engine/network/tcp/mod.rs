@@ -16,6 +16,7 @@ mod neighbour_tests;
 mod probe;
 mod retransmit;
 mod segments;
+pub(crate) mod stalled;
 mod timer;
 
 use std::collections::VecDeque;
