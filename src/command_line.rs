@@ -9,6 +9,9 @@ use hadr_scenario::redact::Redactor;
 /// systems.
 pub(crate) static CUSTOM_PROGRAM: OnceLock<String> = OnceLock::new();
 
+/// The values of `--program`, without secrets. Every printed command needs them.
+pub(crate) static PROGRAM_FLAGS: OnceLock<Vec<String>> = OnceLock::new();
+
 /// The program name for printed commands.
 pub(crate) fn program() -> &'static str {
     CUSTOM_PROGRAM.get().map_or("hadr", String::as_str)
@@ -21,7 +24,11 @@ pub(crate) fn replay_command(path: &Path) -> String {
 
 /// Joins arguments into a shell-quoted command line, without secrets.
 pub(crate) fn quoted(words: &[String]) -> String {
-    let words = redacted(words);
+    let mut words = redacted(&without_programs(words));
+    if words.first().is_some_and(|first| first == program()) {
+        let values = PROGRAM_FLAGS.get().into_iter().flatten();
+        words.extend(values.flat_map(|value| ["--program".to_string(), value.clone()]));
+    }
     let words = words.iter().map(|word| match shlex::try_quote(word) {
         Ok(quoted) => quoted.into_owned(),
         Err(_) => format!("{word:?}"),
@@ -29,9 +36,21 @@ pub(crate) fn quoted(words: &[String]) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// Splits a command line using shell rules.
+/// Splits a stored command line using shell rules, and drops the programs that it names.
 pub(crate) fn unquoted(line: &str) -> Option<Vec<String>> {
-    shlex::split(line)
+    shlex::split(line).map(|words| without_programs(&words))
+}
+
+fn without_programs(words: &[String]) -> Vec<String> {
+    let (mut kept, mut words) = (Vec::new(), words.iter());
+    while let Some(word) = words.next() {
+        if word == "--program" {
+            words.next();
+        } else if !word.starts_with("--program=") {
+            kept.push(word.clone());
+        }
+    }
+    kept
 }
 
 /// The values of a flag in a command that [`quoted`] built.

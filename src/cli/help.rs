@@ -10,7 +10,8 @@ use super::outputs::with_force_flag;
 
 /// Returns the command-line definition with examples on every help page.
 pub(super) fn command() -> Command {
-    with_examples(Cli::command()).mut_subcommands(with_examples).mut_subcommands(with_force_flag)
+    let command = with_examples(Cli::command()).mut_subcommands(with_examples);
+    command.mut_subcommands(with_force_flag).mut_subcommands(super::programs::with_flag)
 }
 
 fn with_examples(command: Command) -> Command {

@@ -26,6 +26,7 @@ mod output_list;
 mod outputs;
 mod plan;
 mod preflight;
+mod programs;
 mod replay;
 mod run;
 mod run_args;
@@ -153,9 +154,9 @@ pub fn run(registry: Registry) -> ExitCode {
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);
     let matches = help::command().try_get_matches().inspect(outputs::apply_force_flag);
-    let parsed = matches.and_then(|found| Cli::from_arg_matches(&found));
-    let cli = match parsed {
-        Ok(cli) => cli,
+    let parsed = matches.and_then(|found| Ok((Cli::from_arg_matches(&found)?, found)));
+    let (cli, matches) = match parsed {
+        Ok(parsed) => parsed,
         Err(error) => {
             let message = without_secrets(&error.to_string(), &argv);
             if message == error.to_string() {
@@ -165,7 +166,6 @@ pub fn run(registry: Registry) -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let line = quoted(&argv);
     let is_custom_build = crate::systems::ALL.len() < registry.systems().len();
     if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
     {
@@ -175,7 +175,8 @@ pub fn run(registry: Registry) -> ExitCode {
         true => "in hadr or in a system added to it; see the panic location above",
         false => "in hadr, not in the scenario; please report it",
     };
-    match catch_panic(line, || dispatch(cli.command, registry)) {
+    let registry = programs::register(&matches, registry);
+    match catch_panic(quoted(&argv), || dispatch(cli.command, registry?)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
         Err(Failure::BadInput(message)) => {

@@ -2,6 +2,7 @@
 //!
 //! Files that do not load are skipped, because the command reports them.
 
+use std::collections::BTreeSet;
 use std::slice::from_ref;
 use std::sync::Arc;
 
@@ -88,6 +89,7 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
     let Some(Inputs { files, is_quiet }) = Inputs::of(command) else { return Ok(()) };
     let vocabulary = &Vocabulary::of(registry);
     let (mut designs, mut disasters) = (Vec::new(), Vec::new());
+    let mut programs: Option<BTreeSet<String>> = None;
     for (path, sets) in &files {
         // Fault overrides go to a disaster if there is one, and no other override does.
         let (of_design, mut of_disaster) = (design_overrides(sets), sets.to_vec());
@@ -100,6 +102,9 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
         let Some((request, reading)) = load(first).or_else(|| load(&of_disaster)) else { continue };
         check_removals(request, &reading, registry)
             .or_else(|failure| report_to_ci(command, path, failure))?;
+        if let Document::Scenario(design) = &reading.loaded.document {
+            programs.get_or_insert_default().extend(super::programs::used_by(design));
+        }
         if is_quiet {
             continue;
         }
@@ -115,6 +120,11 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
         }
     }
 
+    // One replay may cover the findings of several designs.
+    if let Some(used) = programs.filter(|_| !matches!(command, Command::Replay(_))) {
+        super::programs::check_used(registry, &used)
+            .or_else(|failure| report_to_ci(command, &files[0].0, failure))?;
+    }
     for (path, sets, design) in &designs {
         warn_about_quorums(path, design, vocabulary);
         if let Some(first) = read_first_meaning(path, sets, vocabulary)

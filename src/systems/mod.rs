@@ -7,6 +7,7 @@ pub(crate) mod builtin {
     pub(crate) mod dns;
     pub(crate) mod elasticsearch;
     pub(crate) mod etcd;
+    pub(crate) mod external;
     pub(crate) mod hbase;
     pub(crate) mod hdfs;
     pub(crate) mod hiveserver2;
@@ -66,6 +67,7 @@ pub(crate) const INTEGRATIONS: &[Integration] = &[
     builtin::predictor::INTEGRATION,
     builtin::stateless::INTEGRATION,
     builtin::raft_zookeeper::INTEGRATION,
+    builtin::external::INTEGRATION,
 ];
 
 /// Joins one slice of each system into an array at compile time. `$any` is any value of its type.

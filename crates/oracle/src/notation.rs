@@ -10,6 +10,8 @@ pub enum Notation {
     Zxid,
     /// HDFS: `txid 61`, `epoch 1`.
     Txid,
+    /// A protected resource: `write 61`, `term 1`. An entry's content is the ID of its writer.
+    Writers,
     /// Any other log: `position 61`, `term 1`.
     #[default]
     Generic,
@@ -22,6 +24,7 @@ impl Notation {
         match self {
             Notation::Zxid => format!("zxid {position:#x}"),
             Notation::Txid => format!("txid {position}"),
+            Notation::Writers => format!("write {}", position & u64::from(u32::MAX)),
             Notation::Generic => format!("position {position}"),
         }
     }
@@ -31,7 +34,7 @@ impl Notation {
     pub fn term(self, Term(term): Term) -> String {
         match self {
             Notation::Zxid | Notation::Txid => format!("epoch {term}"),
-            Notation::Generic => format!("term {term}"),
+            Notation::Writers | Notation::Generic => format!("term {term}"),
         }
     }
 

@@ -10,6 +10,7 @@ use hadr_core::engine::random::rng::{
 use hadr_core::engine::storage::disk::DiskOptions;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::engine::world::{Contention, HostOptions, ProcessOptions, World};
+use hadr_core::internal::programs;
 use hadr_core::model::decorator::decorate;
 use hadr_core::model::{Build, Names, Placed, Population, Registry};
 use hadr_faults::Kind;
@@ -173,6 +174,7 @@ pub(super) fn assemble(
     let population = Population::new(placed);
     let mut names = Names::default();
     let mut build = Build::new(&population, seed, &scenario.plants, &scenario.sizes, &mut names);
+    programs::provide(&mut build, registry);
     for load in &scenario.loads {
         build.service(&load.service);
     }

@@ -270,7 +270,7 @@ impl Session {
             gaps,
             // Set by the caller, which knows the scenario's path.
             reproduce: String::new(),
-            timeline: self.timeline.lines().to_vec(),
+            timeline: self.timeline.with_logs(&self.world),
             led_to: Vec::new(), // Set from the trace.
             census: message_counts,
             reached: self.sometimes.reached.clone(),

@@ -9,6 +9,7 @@ use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, HistoryEvent, Role};
+use hadr_core::internal::log_lines;
 use hadr_core::model::{EventSpec, Names, Registry};
 use hadr_measure::evidence::{NamedEvent, NamedEvents};
 use hadr_status::delivery::is_delivery;
@@ -144,8 +145,20 @@ impl Timeline {
         }
     }
 
-    pub(super) fn lines(&self) -> &[TimelineLine] {
-        &self.lines
+    /// The lines together with the logs of external programs, in time order.
+    pub(super) fn with_logs(&self, world: &World) -> Vec<TimelineLine> {
+        let logs = log_lines(world).iter().map(|line| TimelineLine {
+            at: line.at,
+            event: line.event,
+            who: world.process_name(line.by).to_string(),
+            what: format!("log: {}", line.text),
+            weight: Weight::Step,
+        });
+        let mut all = Vec::from_iter(self.lines.iter().cloned().chain(logs));
+        if self.lines.len() < all.len() {
+            all.sort_by_key(|line| line.at);
+        }
+        all
     }
 
     /// The history event from which a line of this timeline was made.

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use hadr_core::engine::digest::Digest;
+use hadr_core::internal::programs::EXTERNAL_ROLE;
 use hadr_scenario::Scenario;
 use hadr_scenario::internal::clear_computed_inputs;
 use hadr_scenario::redact::{Redactor, redact_fault};
@@ -24,9 +25,12 @@ impl Key {
     /// Hashes the whole value, because programs change scenarios without updating their `hash`.
     ///
     /// Secrets are left out, so that a key cannot confirm a guess. Returns `None` if a fault has a
-    /// secret, because the timeline describes faults.
+    /// secret, because the timeline describes faults, or if an external program takes part, because
+    /// it can change while the scenario does not.
     pub(super) fn of_scenario(scenario: &Scenario) -> Option<Key> {
-        if scenario.faults.iter().any(|fault| redact_fault(&fault.kind) != fault.kind) {
+        if scenario.faults.iter().any(|fault| redact_fault(&fault.kind) != fault.kind)
+            || scenario.topology.processes.iter().any(|process| process.built_by == EXTERNAL_ROLE)
+        {
             return None;
         }
         let (mut scenario, mut redactor) = (simulated_part(scenario), Redactor::default());

@@ -139,6 +139,9 @@ impl Session {
         if watch.trace {
             world.trace();
         }
+        if watch.story {
+            hadr_core::internal::keep_log_lines(&mut world);
+        }
         let count = |names: &[String]| u32::try_from(names.len()).expect("the index fits in u32");
         let zero = SimTime::START + scenario.run.warm_up;
         let setup = Setup {

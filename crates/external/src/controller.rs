@@ -1,0 +1,222 @@
+//! The simulated process of an external program, with the client libraries that it may use.
+
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
+use hadr_core::engine::random::rng::Purpose;
+use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::internal::true_time;
+use hadr_pipe::{Conversation, SystemCall, SystemCalls};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::fence::{POWER_OFF, PowerSwitch};
+use crate::leadership::Leadership;
+use crate::namenodes::{Call, NameNodes};
+use crate::peers::PeerMessages;
+use crate::writer::Writer;
+use crate::zookeeper::{Request, Sessions};
+
+const SEED: Purpose = Purpose::named("external/seed");
+/// A program that exceeds this many inputs in `BUSY_PERIOD` never sleeps. Each run would take
+/// minutes to reach the event limit.
+const BUSY_INPUTS: u32 = 5_000;
+const BUSY_PERIOD: SimDuration = SimDuration::from_secs(10);
+const TIMEOUT_MS_MAX: u64 = u32::MAX as u64;
+
+/// The effects that only the role `external` has.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+enum Effect {
+    ZkConnect {
+        #[serde(default)]
+        client: u32,
+        timeout_ms: u64,
+    },
+    ZkClose {
+        #[serde(default)]
+        client: u32,
+    },
+    Zk {
+        #[serde(default)]
+        client: u32,
+        id: u64,
+        request: Request,
+    },
+    Namenode {
+        id: u64,
+        to: String,
+        call: Call,
+        timeout_ms: Option<u64>,
+    },
+    Fence {
+        id: u64,
+        target: String,
+    },
+    Write {
+        id: u64,
+        token: Option<u64>,
+        timeout_ms: Option<u64>,
+    },
+}
+
+const EFFECTS: [&str; 6] = ["zk-connect", "zk-close", "zk", "namenode", "fence", "write"];
+
+fn timeout(timeout_ms: Option<u64>) -> Result<SimDuration, String> {
+    match timeout_ms.unwrap_or(5_000) {
+        ms @ 1..=TIMEOUT_MS_MAX => Ok(SimDuration::from_millis(ms)),
+        _ => Err(format!("`timeout_ms` must be from 1 to {TIMEOUT_MS_MAX}")),
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct Controller {
+    pub(crate) conversation: Conversation,
+    pub(crate) calls: SystemCalls<PeerMessages>,
+    pub(crate) zookeeper: Sessions,
+    pub(crate) namenodes: NameNodes,
+    pub(crate) power: PowerSwitch,
+    /// `None` if the scenario has no protected resource.
+    pub(crate) writer: Option<Writer>,
+    pub(crate) leadership: Leadership,
+    /// The start of the current `BUSY_PERIOD`, and the inputs in it.
+    pub(crate) activity: (Monotonic, u32),
+}
+
+impl Controller {
+    /// Passes an input to its library. Returns it as JSON if the program must see it at once.
+    fn route(&mut self, input: Input, ctx: &mut Ctx<'_>) -> Option<Value> {
+        match input {
+            Input::Started => {
+                self.leadership.on_news(true_time(ctx));
+                let mut started = self.calls.encode(input, ctx)?;
+                let seed = ctx.random(SEED, ctx.starts().into()).first() >> 16;
+                started["about"]["seed"] = json!(seed);
+                Some(started)
+            }
+            Input::Timer(tag) if tag.kind == POWER_OFF => Some(self.power.on_timer(tag, ctx)),
+            Input::Timer(tag) if tag.kind != SystemCalls::<PeerMessages>::TIMER_KIND => {
+                let may_lead = !self.leadership.has_ended();
+                let _is_known = self.zookeeper.on_timer(tag, ctx)
+                    || self.writer.as_mut().is_some_and(|it| it.on_timer(tag, may_lead, ctx))
+                    || self.namenodes.on_timer(tag, ctx);
+                None
+            }
+            Input::Connection(conn, event) => {
+                if self.zookeeper.on_connection(conn, event, ctx)
+                    || self.namenodes.on_connection(conn, event, ctx)
+                    || self.writer.as_mut().is_some_and(|it| it.on_connection(conn, event, ctx))
+                {
+                    return None;
+                }
+                let encoded = self.calls.encode(input, ctx)?;
+                if matches!(event, ConnEvent::Message(_)) {
+                    self.leadership.on_news(true_time(ctx));
+                }
+                Some(encoded)
+            }
+            Input::Admin(slot) => {
+                ctx.discard(slot);
+                None
+            }
+            Input::Timer(_) | Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
+                self.calls.encode(input, ctx)
+            }
+        }
+    }
+
+    fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Value> {
+        let input = self.zookeeper.poll(&mut self.leadership, ctx);
+        input.or_else(|| self.namenodes.poll()).or_else(|| self.writer.as_mut()?.poll())
+    }
+
+    fn deliver(&mut self, mut input: Value, ctx: &mut Ctx<'_>) {
+        let now = ctx.now();
+        input["now_ms"] = json!(now.monotonic.as_nanos() / 1_000_000);
+        input["wall_ms"] = json!(ctx.calendar_time().as_nanos() / 1_000_000);
+        let effects = self.conversation.exchange(&input);
+        let executed = self.count_input(now.monotonic).and_then(|()| {
+            effects.iter().try_for_each(|effect| {
+                self.execute(effect, ctx).map_err(|reason| {
+                    let name = effect.as_object().and_then(|fields| fields.keys().next());
+                    let name = name.map(String::as_str).or(effect.as_str()).unwrap_or_default();
+                    format!("invalid effect {name:?}: {reason}")
+                })
+            })
+        });
+        if let Err(reason) = executed {
+            self.conversation.fail(&reason, &input);
+        }
+    }
+
+    fn count_input(&mut self, now: Monotonic) -> Result<(), String> {
+        if BUSY_PERIOD < now.since(self.activity.0) {
+            self.activity = (now, 0);
+        }
+        self.activity.1 += 1;
+        if self.activity.1 <= BUSY_INPUTS {
+            return Ok(());
+        }
+        Err(format!(
+            "it is in a busy loop: over {BUSY_INPUTS} inputs in {BUSY_PERIOD} simulated seconds; \
+             wait between attempts"
+        ))
+    }
+
+    fn execute(&mut self, effect: &Value, ctx: &mut Ctx<'_>) -> Result<(), String> {
+        if !EFFECTS.iter().any(|name| effect.get(name).is_some()) {
+            let call = SystemCall::deserialize(effect).map_err(|error| error.to_string())?;
+            return self.execute_system_call(call, ctx);
+        }
+        match Effect::deserialize(effect).map_err(|error| error.to_string())? {
+            Effect::ZkConnect { client, timeout_ms } => {
+                self.zookeeper.connect(client, timeout_ms, ctx)
+            }
+            Effect::ZkClose { client } => self.zookeeper.close(client, ctx),
+            Effect::Zk { client, id, request } => {
+                self.zookeeper.request((client, id), request, &mut self.leadership, ctx)
+            }
+            Effect::Namenode { id, to, call, timeout_ms } => {
+                self.namenodes.call((id, &to), call, timeout(timeout_ms)?, ctx)
+            }
+            Effect::Fence { id, target } => self.power.request(id, &target, ctx),
+            Effect::Write { id, token, timeout_ms } => {
+                let writer = self.writer.as_mut().ok_or(
+                    "the scenario has no protected resource; add a workload with service = \
+                     \"protected-write\"",
+                )?;
+                // A program that takes over after a silence has had no news that could be seen.
+                if !self.zookeeper.is_used() && !self.leadership.is_declared() {
+                    return Err("without ZooKeeper, record `claimed` before writing".to_string());
+                }
+                writer.write(id, (token, self.leadership.since()), timeout(timeout_ms)?, ctx);
+                Ok(())
+            }
+        }
+    }
+
+    fn execute_system_call(&mut self, call: SystemCall, ctx: &mut Ctx<'_>) -> Result<(), String> {
+        let leads = |role: &str| ["active", "leader"].contains(&role);
+        if matches!(&call, SystemCall::Claimed { role, .. } if leads(role)) {
+            self.leadership.on_claimed(true_time(ctx));
+        } else if matches!(&call, SystemCall::Lost { role, .. } if leads(role)) {
+            self.leadership.on_lost();
+        } else if call == SystemCall::Reusable {
+            self.conversation.allow_reuse();
+        }
+        self.calls.execute(call, ctx)
+    }
+}
+
+impl Process for Controller {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        let mut next = self.route(input, ctx);
+        while let Some(input) = next.take().or_else(|| self.poll(ctx)) {
+            self.deliver(input, ctx);
+        }
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        let library = self.zookeeper.tag_name(tag).or_else(|| self.namenodes.tag_name(tag));
+        library.unwrap_or(if tag.kind == POWER_OFF { "fencing" } else { "controller's timer" })
+    }
+}

@@ -1,0 +1,113 @@
+//! Infers since when a program can have considered itself the leader.
+//!
+//! A program only marks its writes, so its terms are not known. But it can become the leader only
+//! after it has learnt something: ZooKeeper changed, or a peer sent a message. The time of that
+//! news is the latest at which its term can have begun. The resource compares these times, so any
+//! doubt here must count as news: that can hide a violation, but never invents one.
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::time::SimTime;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Leadership {
+    since: SimTime,
+    /// Whether the program holds a role, once it has recorded any claim. Claims replace inference.
+    is_claimed: Option<bool>,
+    /// The clients whose current session has tried to create an ephemeral node. An attempt counts
+    /// because it may succeed although its response is lost.
+    owners: OrdSet<u32>,
+    has_had_owner: bool,
+    /// The hash of the last result of each read.
+    results: OrdMap<u64, u64>,
+}
+
+impl Leadership {
+    /// The latest time at which the current term can have begun.
+    pub(crate) const fn since(&self) -> SimTime {
+        self.since
+    }
+
+    pub(crate) const fn is_declared(&self) -> bool {
+        self.is_claimed.is_some()
+    }
+
+    /// Whether the program has given up its role, or knows that all its ephemeral nodes are gone.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.is_claimed.map_or(self.has_had_owner && self.owners.is_empty(), |holds| !holds)
+    }
+
+    /// A program that competes with ephemeral nodes cannot lead again before it creates another,
+    /// whatever else it reads or writes in a new session.
+    pub(crate) fn on_news(&mut self, now: SimTime) {
+        if !self.is_declared() && !self.has_ended() {
+            self.since = now;
+        }
+    }
+
+    /// A read is news only if its result has changed, so that polling does not renew a term.
+    pub(crate) fn on_read(&mut self, request: u64, result: u64, now: SimTime) {
+        if self.results.insert(request, result) != Some(result) {
+            self.on_news(now);
+        }
+    }
+
+    pub(crate) fn on_ephemeral_requested(&mut self, client: u32) {
+        self.owners.insert(client);
+        self.has_had_owner = true;
+    }
+
+    pub(crate) fn on_session_ended(&mut self, client: u32) {
+        self.owners.remove(&client);
+    }
+
+    pub(crate) const fn on_claimed(&mut self, now: SimTime) {
+        (self.is_claimed, self.since) = (Some(true), now);
+    }
+
+    pub(crate) const fn on_lost(&mut self) {
+        self.is_claimed = Some(false);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(nanos: u64) -> SimTime {
+        SimTime::from_nanos(nanos)
+    }
+
+    #[test]
+    fn only_a_changed_read_renews_the_term() {
+        let mut leadership = Leadership::default();
+        leadership.on_read(1, 7, at(1));
+        leadership.on_read(1, 7, at(2));
+        assert_eq!(leadership.since(), at(1));
+        leadership.on_read(1, 8, at(3));
+        assert_eq!(leadership.since(), at(3));
+    }
+
+    #[test]
+    fn news_after_an_expiry_needs_a_new_ephemeral_node() {
+        let mut leadership = Leadership::default();
+        leadership.on_ephemeral_requested(0);
+        leadership.on_session_ended(1);
+        leadership.on_news(at(1));
+        leadership.on_session_ended(0);
+        leadership.on_news(at(2));
+        assert_eq!(leadership.since(), at(1));
+        leadership.on_ephemeral_requested(0);
+        leadership.on_news(at(3));
+        assert_eq!(leadership.since(), at(3));
+    }
+
+    #[test]
+    fn claims_replace_inference() {
+        let mut leadership = Leadership::default();
+        leadership.on_claimed(at(1));
+        leadership.on_news(at(2));
+        assert_eq!((leadership.since(), leadership.has_ended()), (at(1), false));
+        leadership.on_lost();
+        assert!(leadership.has_ended());
+    }
+}

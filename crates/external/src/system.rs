@@ -1,0 +1,188 @@
+//! The registry entry of external programs.
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::Process;
+use hadr_core::engine::process::Interface;
+use hadr_core::history::{EventName, Role};
+use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
+use hadr_core::model::{
+    Build, ClientSpec, InterfaceSpec, KeySection, Operations, Placed, RoleSpec, SelectionRule,
+    SelectorSpec, ServiceSpec, System,
+};
+use hadr_pipe::{Conversation, Errors, SystemCalls};
+use hadr_zookeeper::api::CLIENT_PORT;
+use serde_json::json;
+
+use crate::controller::Controller;
+use crate::fence::PowerSwitch;
+use crate::namenodes::NameNodes;
+use crate::peers::PeerMessages;
+use crate::resource::{Message, ProtectedResource, Resource};
+use crate::shared::Shared;
+use crate::writer::Writer;
+use crate::zookeeper::Sessions;
+use crate::{events, keys};
+
+const RESOURCE: &str = "protected-resource";
+pub const SERVICE: &str = "protected-write";
+/// The resource for which programs claim a role.
+const LEADERSHIP: &str = "leadership";
+
+const ROLES: &[RoleSpec] = &[
+    RoleSpec {
+        name: EXTERNAL_ROLE,
+        short: "ctl",
+        beside: None,
+        family: EXTERNAL_ROLE,
+        client: None,
+        grouped: false,
+        meaning: "your own failover controller, in any language; needs --program NAME=COMMAND",
+        build: controller,
+    },
+    RoleSpec {
+        name: RESOURCE,
+        short: "resource",
+        beside: None,
+        family: EXTERNAL_ROLE,
+        client: Some(ClientSpec {
+            stop_load: |world, process| {
+                world.command::<ProtectedResource>(process, Message::StopLoad)
+            },
+            // Its requests only wait for a write, so there is nothing to read back.
+            audit: |_, _| false,
+            audit_ended: EventName::named("external/audit-ended"),
+        }),
+        grouped: false,
+        meaning: "resource to which only the leader among the external programs may write",
+        build: resource,
+    },
+];
+
+const SELECTORS: &[SelectorSpec] = &[
+    SelectorSpec {
+        name: "active-external",
+        of: EXTERNAL_ROLE,
+        who: SelectionRule::Holds(Role::Active),
+        meaning: "the external program that has claimed the active role",
+    },
+    SelectorSpec {
+        name: "busiest-external",
+        of: EXTERNAL_ROLE,
+        who: SelectionRule::Busiest,
+        meaning: "the running external program with the most connections from its peers",
+    },
+    SelectorSpec {
+        name: "external-minority",
+        of: EXTERNAL_ROLE,
+        who: SelectionRule::Minority,
+        meaning: "a random largest minority of the external programs",
+    },
+];
+
+pub const SYSTEM: System = System {
+    name: EXTERNAL_ROLE,
+    model_version: 1,
+    roles: &[ROLES],
+    interfaces: &[&[
+        InterfaceSpec {
+            name: PeerMessages::NAME,
+            kinds: &["message"],
+            meaning: "between external programs",
+        },
+        InterfaceSpec {
+            name: ProtectedResource::NAME,
+            kinds: &["write", "written", "present"],
+            meaning: "between an external program and the protected resource",
+        },
+    ]],
+    sections: &[KeySection {
+        name: EXTERNAL_ROLE,
+        family: EXTERNAL_ROLE,
+        profiles: &[keys::PROFILE],
+        mended: &[],
+        keys: keys::ALL,
+    }],
+    services: &[&[ServiceSpec {
+        name: SERVICE,
+        client_role: RESOURCE,
+        needs: EXTERNAL_ROLE,
+        operations: &["wait for a write"],
+        writes: false,
+        last_phase: "leader's next write",
+        meaning: "progress of external programs; a request waits for their next accepted write",
+    }]],
+    rests_on: &["zookeeper"],
+    sizes: &[],
+    marks: &[&[events::DECIDED]],
+    notes: &[events::ALL],
+    milestones: &[],
+    waits: &[],
+    selectors: &[SELECTORS],
+    commands: &[],
+    plants: &[],
+    parts: &[],
+    same_files: &[],
+    command_ends: &[],
+    inspected: &[],
+    companions: |_| Vec::new(),
+};
+
+/// Keeps the names of groups apart.
+fn scoped(name: &str, placed: &Placed) -> String {
+    placed.group.as_ref().map_or(name.to_string(), |group| format!("{group}/{name}"))
+}
+
+fn controller(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let program = placed.config.get(keys::PROGRAM);
+    let command = programs::command(build, &program).ok_or_else(|| {
+        format!(
+            "it is an external program, and no file can name its command; add --program \
+                 {program}='COMMAND'"
+        )
+    })?;
+
+    let (population, group) = (build.population, placed.group.as_deref());
+    let is_peer = |other: &&Placed| {
+        other.built_by == EXTERNAL_ROLE && other.group == placed.group && other.name != placed.name
+    };
+    let peers = Vec::from_iter(population.all().iter().filter(is_peer));
+    let namenodes = population.serving_or_first("namenode", group);
+    let servers = population.serving_or_first("zookeeper", group);
+    let names = |all: &[&Placed]| Vec::from_iter(all.iter().map(|one| one.name.clone()));
+    let by_name = |one: &&Placed| (one.name.clone(), one.process);
+    let local = namenodes.iter().find(|namenode| namenode.host == placed.host);
+    let about = json!({
+        "name": placed.name,
+        "peers": names(&peers),
+        "namenodes": names(&namenodes),
+        "local_namenode": local.map(|namenode| &namenode.name),
+    });
+
+    let leadership = build.resource(&scoped(LEADERSHIP, placed));
+    let resources = OrdMap::from_iter([(LEADERSHIP.to_string(), leadership)]);
+    let shared = Shared::of_seed(build.seed);
+    let title = format!("the program `{program}` of {}", placed.name);
+    let conversation = Conversation::new(&title, command, Errors::Captured);
+    let is_periodic = placed.config.get(keys::PERIODIC);
+    let resource = population.serving_or_first(RESOURCE, group).first().map(|it| it.process);
+    let addresses = servers.iter().map(|server| (server.process, CLIENT_PORT)).collect();
+    Ok(Box::new(Controller {
+        conversation: conversation.compared_with(shared.responses.clone()),
+        calls: SystemCalls::new(about, peers.iter().map(by_name).collect(), resources),
+        zookeeper: Sessions::new(addresses, shared),
+        namenodes: NameNodes::new(&namenodes),
+        power: PowerSwitch::new(peers.iter().chain(&namenodes).map(by_name).collect()),
+        writer: resource.map(|resource| Writer::new(resource, is_periodic)),
+        leadership: Default::default(),
+        activity: Default::default(),
+    }))
+}
+
+fn resource(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let load = placed.load.as_ref().ok_or("it requires a workload of protected-write")?;
+    if 1 < build.population.of_group(RESOURCE, placed.group.as_deref()).count() {
+        return Err("a group has one protected resource; set `clients = 1`".to_string());
+    }
+    let (operations, _) = Operations::of(build.service(&load.service), false, load);
+    Ok(Box::new(Resource::new(build.resource(&scoped("writes", placed)), operations)))
+}

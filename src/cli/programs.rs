@@ -1,0 +1,101 @@
+//! `--program NAME=COMMAND`: the only way to give hadr a command to execute.
+//!
+//! The flag is no field of a command's arguments, so the command line in a stored result cannot set
+//! it.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use clap::{Arg, ArgAction, ArgMatches};
+use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
+use hadr_core::model::Registry;
+use hadr_external::keys::PROGRAM;
+use hadr_scenario::Scenario;
+use hadr_scenario::redact::REDACTED;
+
+use super::{Failure, Outcome};
+use crate::command_line::PROGRAM_FLAGS;
+
+const FLAG: &str = "program";
+const COMMANDS: [&str; 9] =
+    ["compare", "fuzz", "merge", "replay", "run", "sweep", "trace", "validate", "years"];
+
+/// Adds the flag to a subcommand that simulates a user's scenario.
+pub(super) fn with_flag(command: clap::Command) -> clap::Command {
+    if !COMMANDS.contains(&command.get_name()) {
+        return command;
+    }
+    let help = "Run COMMAND for the role `external`; NAME is `controller` unless the scenario sets \
+                hadr.external.program";
+    let details = "COMMAND is split into words as by a shell, but no shell runs it. It has your \
+                   privileges and no sandbox. See docs/guides/fuzz-your-code.md.";
+    let flag = Arg::new(FLAG).long(FLAG).value_name("NAME=COMMAND").action(ArgAction::Append);
+    command.arg(flag.help_heading("Scenario").help(help).long_help(format!("{help}\n\n{details}")))
+}
+
+/// An error does not quote the command, which may contain a secret.
+fn parse(text: &str) -> Result<(&str, Vec<String>), &'static str> {
+    let is_name = |name: &str| {
+        !name.is_empty() && name.chars().all(|it| it.is_alphanumeric() || "-_.".contains(it))
+    };
+    let (name, command) = (text.split_once('=').filter(|(name, _)| is_name(name)))
+        .ok_or("expected NAME=COMMAND, such as controller='python3 controller.py'")?;
+    let words = shlex::split(command).ok_or("the command has an unclosed quote")?;
+    if words.is_empty() { Err("the command is empty") } else { Ok((name, words)) }
+}
+
+/// The command for printing: arguments other than files, modules and bare flags may be secrets.
+fn without_secrets(words: &[String]) -> String {
+    let is_flag = |word: &str| {
+        let name = word.strip_prefix("--").or(word.strip_prefix('-').filter(|it| it.len() == 1));
+        name.is_some_and(|name| name.chars().all(|it| it.is_ascii_alphabetic() || it == '-'))
+    };
+    let shown = words.iter().enumerate().map(|(index, word)| {
+        let is_program = index == 0 || words[index - 1] == "-m";
+        let is_harmless = is_program || is_flag(word) || Path::new(word).exists();
+        if is_harmless { word.as_str() } else { REDACTED }
+    });
+    shlex::try_join(shown).unwrap_or_else(|_| REDACTED.to_string())
+}
+
+fn bad(reason: &str) -> Failure {
+    Failure::BadInput(format!("--program: {reason}"))
+}
+
+/// Makes the commands available to the role, and adds them to every printed command.
+pub(super) fn register(matches: &ArgMatches, mut registry: Registry) -> Result<Registry, Failure> {
+    let subcommand = matches.subcommand().filter(|(name, _)| COMMANDS.contains(name));
+    let values = subcommand.and_then(|(_, args)| args.get_many::<String>(FLAG));
+    let (mut names, mut printed) = (BTreeSet::new(), Vec::new());
+    for text in values.into_iter().flatten() {
+        let (name, words) = parse(text).map_err(bad)?;
+        if !names.insert(name) {
+            return Err(bad(&format!("{name} is given twice; remove one")));
+        }
+        printed.push(format!("{name}={}", without_secrets(&words)));
+        programs::add(&mut registry, name, words);
+    }
+    PROGRAM_FLAGS.get_or_init(|| printed);
+    Ok(registry)
+}
+
+/// The names of the programs that a design runs.
+pub(super) fn used_by(design: &Scenario) -> impl Iterator<Item = String> {
+    let processes = design.topology.processes.iter();
+    let external = processes.filter(|process| process.built_by == EXTERNAL_ROLE);
+    external.map(|process| design.settings.config_of(process).get(PROGRAM).to_string())
+}
+
+/// Fails if a program would be ignored, because the result would seem to vouch for it.
+pub(super) fn check_used(registry: &Registry, used: &BTreeSet<String>) -> Outcome {
+    let Some(name) = programs::of_registry(registry).keys().find(|name| !used.contains(*name))
+    else {
+        return Ok(());
+    };
+    Err(bad(&match used.first() {
+        Some(expected) => format!("no process runs the program {name}; did you mean {expected}?"),
+        None => "the scenario has no process of the role `external`; start from \
+                 builtin/fuzz/external.toml"
+            .to_string(),
+    }))
+}
