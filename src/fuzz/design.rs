@@ -24,7 +24,8 @@ use hadr_scenario::internal::DataDamage;
 use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
 
-use super::accepted::Accepted;
+use super::accepted::{self, Accepted};
+use super::known_bugs;
 use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
@@ -118,7 +119,10 @@ const HORIZON: &str = "run.horizon=";
 
 /// The faults of a finding, without set-up steps and the fuzzer's supervisor.
 fn generated_faults(finding: &Scenario) -> Vec<Fault> {
-    let is_generated = |fault: &&Fault| !fault.is_setup() && **fault != final_supervision();
+    // Findings of older releases have another name for it.
+    let released = Fault { name: "looked after".to_string(), ..final_supervision() };
+    let is_generated =
+        |fault: &&Fault| !fault.is_setup() && ![&released, &final_supervision()].contains(fault);
     let mut plan: Vec<Fault> = finding.faults.iter().filter(is_generated).cloned().collect();
     for changed in plan.iter_mut().filter(|fault| fault.name == final_supervision().name) {
         // The fuzzer adds its own supervisor under this name.
@@ -139,7 +143,7 @@ impl Design {
             registry: Arc::new(registry),
             reproduce: spec.reproduce,
             folder: spec.folder.to_path_buf(),
-            accepted: Vec::new(),
+            accepted: accepted::beyond_promises(),
             events_max: None,
         };
         design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
@@ -156,6 +160,34 @@ impl Design {
             design.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
         }
         Ok(design)
+    }
+
+    /// Adds the entries of a file of accepted findings.
+    pub(crate) fn accept(&mut self, file: &str) -> Result<(), Error> {
+        let entries = accepted::read(file, &self.read(&[])?.name)?;
+        self.accepted.splice(..0, entries);
+        Ok(())
+    }
+
+    /// The indices of the accepted findings that occurred significantly more often than they may.
+    pub(crate) fn exceeded(&self, searched: &Searched) -> Vec<usize> {
+        let is_exceeded = |index: &usize| {
+            let (count, share) =
+                (searched.causes.accepted_runs(*index), self.accepted[*index].max_share);
+            share.is_some_and(|share| share.is_exceeded_by(count, searched.report.runs))
+        };
+        (0..self.accepted.len()).filter(is_exceeded).collect()
+    }
+
+    /// The first run of each cause that is not accepted, or that has exceeded its share.
+    pub(crate) fn findings(&self, searched: &Searched) -> Vec<(FailingRun, CauseGroup)> {
+        let too_frequent = self.exceeded(searched).into_iter().filter_map(|index| {
+            let mut group =
+                searched.causes.accepted_by(index).find(|it| it.first.is_some())?.clone();
+            group.runs = searched.causes.accepted_runs(index);
+            Some((group.first.take()?, group))
+        });
+        searched.findings().into_iter().chain(too_frequent).collect()
     }
 
     /// The reason, if any, why a campaign without findings is inconclusive.
@@ -322,6 +354,22 @@ impl Design {
         Ok(counts.into_iter().flat_map(weighted).collect())
     }
 
+    /// Schedules that pause or isolate an external program between its decision and its write, for
+    /// longer than any session. Random faults rarely hit that millisecond.
+    fn leader_pauses(&self) -> Result<Vec<Vec<Fault>>, Error> {
+        if self.read(&[])?.loads.iter().all(|load| load.service != hadr_external::system::SERVICE) {
+            return Ok(Vec::new());
+        }
+        let plan = |kind| {
+            let fault = format!(
+                "fault=[{{kind=\"{kind}\",target=\"actor\",on={{tracepoint=\"{}\"}},for=\"50s\"}}]",
+                hadr_external::system::WRITE_DECIDED
+            );
+            Ok(self.read(&[fault])?.faults)
+        };
+        ["stop", "isolate"].into_iter().map(plan).collect()
+    }
+
     /// Searches for fault schedules that violate a property.
     pub(crate) fn search(
         &self,
@@ -406,6 +454,8 @@ impl Design {
         let with_bugs = |bugs: &[String], seed| with_bugs(bugs)(seed);
         let patches = self.vocabulary.patched(&scenario);
         let patched = warm_of(self.fault_free(&patches)?);
+        let known_bugs = known_bugs::of_design(&scenario);
+        let with_fixes = |bugs: &[String], seed| with_bugs(&known_bugs::fixes(bugs), seed);
         let accepted = Vec::from_iter(self.accepted.iter().map(|entry| entry.cause.clone()));
         let mut triage = Triage::default();
         triage.accepted = &accepted;
@@ -414,6 +464,7 @@ impl Design {
         }
         if !patches.is_empty() {
             triage.patched = Some(&patched);
+            triage.known_bugs = Some((&known_bugs, &with_fixes));
         }
         let SearchOptions { base_seed, runs, batch_runs, guided, first, sweep, .. } = options;
         let (base_seed, runs) = match sweep {
@@ -423,7 +474,7 @@ impl Design {
         let search = Search {
             warm: &warm,
             honest: if self.injected_bugs.is_empty() { None } else { Some(&without_bugs) },
-            known: vec![generated_faults(&scenario)],
+            known: [vec![generated_faults(&scenario)], self.leader_pauses()?].concat(),
             palette: &fault_space,
             root: base_seed,
             runs,

@@ -16,6 +16,8 @@
 
 pub(crate) mod accepted;
 pub(crate) mod design;
+pub(crate) mod known_bugs;
+pub(crate) mod share;
 pub(crate) mod store;
 
 use std::fmt;
@@ -155,8 +157,7 @@ impl Fuzz {
         let mut design = Design::open(spec, self.registry.clone()).map_err(Finding::of)?;
         design.events_max = self.events_max;
         if let Some(file) = &self.accepted {
-            let scenario = design.read(&[]).map_err(Finding::of)?;
-            design.accepted = accepted::read(file, &scenario.name).map_err(Finding::of)?;
+            design.accept(file).map_err(Finding::of)?;
         }
         let options = SearchOptions {
             base_seed: self.base_seed,
@@ -169,7 +170,7 @@ impl Fuzz {
         };
         let pool = Pool::of(None);
         let campaign = design.search(options, &pool).map_err(Finding::of)?;
-        let findings = campaign.findings();
+        let findings = design.findings(&campaign);
         let Some((found, group)) = findings.first() else {
             let inconclusive = catch_panic(design.reproduce.clone(), || design.doubt(&campaign));
             let inconclusive = inconclusive.map_err(Finding::of)?;

@@ -61,7 +61,7 @@ fn tunings_name_registered_keys() {
 
 #[test]
 fn every_service_is_audited_or_has_its_unmeasured_harms_listed() {
-    const WITHOUT_DATA: [&str; 2] = ["kerberos-login", "kube-pod-http"];
+    const WITHOUT_DATA: [&str; 3] = ["kerberos-login", "kube-pod-http", "protected-write"];
     let mut record = hadr_runner::sample::record().services.remove(0);
     record.measure.loss = None;
     record.measure.staleness = None;

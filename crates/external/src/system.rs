@@ -25,6 +25,8 @@ use crate::{events, keys};
 
 const RESOURCE: &str = "protected-resource";
 pub const SERVICE: &str = "protected-write";
+/// The tracepoint between the decision to write and the write.
+pub const WRITE_DECIDED: &str = events::DECIDED.name;
 /// The resource for which programs claim a role.
 const LEADERSHIP: &str = "leadership";
 

@@ -1,11 +1,19 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
-use hadr_core::engine::time::SimTime;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::Position;
 use hadr_measure::evidence::Evidence;
 
 use crate::sometimes::Reached;
 use crate::{Oracle, Violation};
+
+/// The time that a service has to recover after the last fault heals.
+pub const RECOVERY_GRACE: SimDuration = crate::GRACE;
+
+/// Truncates a time for a message.
+pub const fn to_milliseconds(at: SimTime) -> SimTime {
+    SimTime::from_nanos(at.as_nanos() - at.as_nanos() % 1_000_000)
+}
 
 /// The evidence that `reached` carries for its record.
 pub const fn carried(reached: &Reached) -> &Evidence {

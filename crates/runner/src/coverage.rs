@@ -102,6 +102,8 @@ pub struct Coverage {
     /// The resource that lost its leader and has not begun a new term.
     leaderless: Option<ResourceName>,
     hits: Vec<FaultPhase>,
+    /// By violated property.
+    pub(crate) mechanisms: Vec<(&'static str, crate::server_state::mechanisms::Mechanism)>,
     /// The hit count of each tracepoint, and the phase that it ends.
     hit_counts: OrdMap<Tracepoint, (u32, Option<&'static str>)>,
     /// Steps taken, other than tracepoints.
@@ -141,6 +143,7 @@ impl Coverage {
             after: None,
             leaderless: None,
             hits: Vec::new(),
+            mechanisms: Vec::new(),
             hit_counts: OrdMap::new(),
             taken: OrdSet::new(),
             steps: Vec::new(),

@@ -149,9 +149,10 @@ impl Session {
     /// `before` holds the measurements from before the audit, which contributes only data loss.
     fn record(&mut self, end: SimTime, before: Measured) -> Record {
         self.world.catch_up(); // Include fast-forwarded events in the counts.
+        let (mut violations, mut gaps) = self.oracle.clone().finish(end);
+        self.judge_liveness(end, &mut violations, &mut gaps);
         let name = |process| self.world.process_name(process).to_string();
         let measured = self.measures.clone().finish(end);
-        let (mut violations, mut gaps) = self.oracle.clone().finish(end);
         violations.extend(self.livelock());
         if let Some(limit) = self.world.limit_hit() {
             gaps.insert(

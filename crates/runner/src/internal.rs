@@ -6,6 +6,8 @@ use hadr_measure::evidence::{Evidence, NamedEvent};
 
 pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::Record;
+use crate::search::CheckedRun;
+pub use crate::server_state::mechanisms::Mechanism;
 use crate::session::Session;
 
 /// The results of a run for which the released types have no field.
@@ -30,4 +32,10 @@ pub fn names(session: &Session) -> &Names {
 
 pub fn registry(session: &Session) -> &Registry {
     &session.registry
+}
+
+/// The mechanisms that can explain the run's violation of `property`.
+pub fn mechanisms(run: &CheckedRun, property: &str) -> impl Iterator<Item = Mechanism> {
+    let all = run.behaviour.mechanisms.iter();
+    all.filter(move |(violated, _)| *violated == property).map(|(_, mechanism)| *mechanism)
 }

@@ -10,7 +10,7 @@ use hadr_core::model::Registry;
 use hadr_faults::draw::Misconfigurations;
 use hadr_faults::{Fault, Group, Injection, InjectionOutcome, Kind};
 use hadr_oracle::sometimes::Reached;
-use hadr_oracle::{Gap, Violation};
+use hadr_oracle::{Gap, Oracle, Violation};
 use hadr_scenario::Scenario;
 
 use super::assemble::check_commands_among;
@@ -225,7 +225,9 @@ impl Session {
         let history_digest = self.history_digest();
         coverage.record_exits(&self.transitions);
         let livelock = self.livelock();
-        let (mut violations, mut gaps) = self.oracle.finish(ended_at);
+        let oracle = std::mem::replace(&mut self.oracle, Oracle::new(Default::default()));
+        let (mut violations, mut gaps) = oracle.finish(ended_at);
+        coverage.mechanisms = self.judge_liveness(ended_at, &mut violations, &mut gaps);
         violations.extend(livelock);
         if let Some(limit) = self.world.limit_hit() {
             gaps.push(Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") });

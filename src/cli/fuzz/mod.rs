@@ -239,7 +239,8 @@ impl FuzzArgs {
     /// Returns `None` if only a shard was run and saved.
     fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
         let options = self.search_options();
-        let accepted = design.accepted.iter().map(|entry| entry.cause.id());
+        let accepted = design.accepted.iter().filter(|entry| !entry.is_promise());
+        let accepted = accepted.map(|entry| entry.cause.id());
         let campaign = Campaign {
             command: self.reproduce(),
             inputs: [design.read(&[])?.hash, VERSION].into_iter().chain(accepted).collect(),
@@ -343,14 +344,13 @@ impl FuzzArgs {
     }
 
     /// Implements `--accept`.
-    fn accept_findings(&self, findings: &[(FailingRun, CauseGroup)]) -> Outcome {
+    fn accept_findings(&self, findings: &[(FailingRun, CauseGroup)], runs: u64) -> Outcome {
         let (Some(file), Some(reason)) = (&self.accepted, &self.accept) else { return Ok(()) };
-        accepted::append(
-            file,
-            findings.iter().map(|(_, group)| accepted::entry(&group.cause, reason)),
-        )?;
-        if !findings.is_empty() {
-            print_stderr(&format!("{file}: accepted findings added: {}", findings.len()));
+        // A second entry would not raise the share of the first.
+        let new = Vec::from_iter(findings.iter().filter(|(_, group)| group.accepted.is_none()));
+        accepted::append(file, new.iter().map(|(_, group)| accepted::entry(group, runs, reason)))?;
+        if !new.is_empty() {
+            print_stderr(&format!("{file}: accepted findings added: {}", new.len()));
         }
         Ok(())
     }
@@ -411,8 +411,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     design.events_max = args.max_events;
     if let Some(file) = &args.accepted {
         // Creates the file, and reports an unwritable one before the search.
-        args.accept_findings(&[])?;
-        design.accepted = accepted::read(file, &design.read(&[])?.name)?;
+        args.accept_findings(&[], 0)?;
+        design.accept(file)?;
     }
     let stop = interrupt_flag();
     let deadline = Deadline::after(args.time);
@@ -433,13 +433,13 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let searched =
         args.ci.report_on_error(args.search(&design, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
-    let findings = searched.findings();
+    let findings = design.findings(&searched);
     let stored = args.store(&design, &findings, &searched.report);
     let stored = args.ci.report_on_error(stored, &args.scenario, args.reproduce())?;
     let has_all_runs = args.search_options().runs <= searched.report.runs;
     let reached_limit = args.sweep.is_none() && (deadline.is_expired() || has_all_runs);
     let was_interrupted = stop.load(Ordering::Relaxed) && !reached_limit;
-    let inconclusive = match findings.is_empty() {
+    let inconclusive = match findings.is_empty() && design.exceeded(&searched).is_empty() {
         true => {
             was_interrupted.then_some("the search was interrupted").or(design.doubt(&searched)?)
         }
@@ -449,7 +449,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         Results { design: &design, searched, findings, stored, inconclusive, hypothetical };
     results.print(&args.output);
     let saved = args.save_unminimised(&design, &results.searched.report);
-    results.conclude(args, saved.and(args.accept_findings(&results.findings)))
+    let accepted = args.accept_findings(&results.findings, results.searched.report.runs);
+    results.conclude(args, saved.and(accepted))
 }
 
 fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {

@@ -10,19 +10,20 @@ use super::FuzzArgs;
 use crate::cli::common::{Format, OutputArgs, print_stderr};
 use crate::cli::{Failure, Outcome, locations};
 use crate::command_line::replay_command;
+use crate::fuzz::accepted::Accepted;
 use crate::fuzz::design::{Design, Searched};
 use crate::fuzz::store::Stored;
 use crate::report;
 use crate::report::ci::TestResult;
+use crate::report::format::paint::Ink;
 use crate::report::fuzz::causes;
 use crate::report::hypothetical::Hypothetical;
+use crate::report::run::text::plural;
 
-/// Printed after a finding that a known upstream bug explains.
-const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration \
-    problem: the violation disappears\n  when known bugs are disabled \
-    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations, or \
-    accept all such bugs with an entry\n  that has only property = \"*\", upstream_bug = true and \
-    a reason.";
+/// Printed for a finding that patching removes, if no single known bug explains it.
+const UNNAMED_BUG_NOTE: &str = "  The violation disappears when all known upstream bugs are \
+    patched, but no single one explains it.\n  It may be such a bug, or another that the patches \
+    hide (docs/upstream-bugs/README.md).";
 
 /// A finished campaign.
 pub(super) struct Results<'a> {
@@ -44,38 +45,61 @@ impl Results<'_> {
     }
 
     fn print_text(&self, output: &OutputArgs) {
-        let paint = output.paint();
-        for Stored { record, .. } in &self.stored {
-            let options = report::run::text::TextOptions { paint, details: false };
-            output.print(&report::run::text::run(record, options));
-        }
-        let mut page = report::fuzz::text::statistics(&self.searched.report, paint);
-        page += &causes::accepted_text(&self.design.accepted, &self.searched.causes);
-        if self.findings.is_empty() {
-            page += self.nothing_found();
-            page += self.inconclusive.map_or("\n", |_| ", but the campaign is inconclusive\n");
-        }
+        let (paint, Results { design, searched, .. }) = (output.paint(), self);
+        self.stored.iter().zip(&self.findings).for_each(|(stored, (found, group))| {
+            self.print_finding(stored, (found, group), output);
+        });
+        let mut page = match self.findings.is_empty() {
+            true => report::fuzz::text::statistics(&searched.report, paint),
+            false => report::fuzz::text::without_tables(&searched.report, paint),
+        };
+        page += &causes::accepted_text(design, searched);
+        page += &match self.failures() {
+            0 => {
+                let doubt = self.inconclusive.map_or("", |_| ", but the campaign is inconclusive");
+                format!("{}{doubt}\n", self.nothing_found())
+            }
+            count => format!("failed: {}\n", plural(count as u64, "finding")),
+        };
         output.print(&page);
         self.hypothetical.warning(paint).inspect(|line| output.print(line));
-        for (stored, (_, group)) in self.stored.iter().zip(&self.findings) {
-            let Stored { path, shrunk, is_known, coincidence, .. } = stored;
-            let replay = replay_command(path);
-            let (path, faults) = (path.display(), shrunk.case.plan.len());
-            let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
-            output.print(&format!("{path}: minimized to {faults} {noun} in {trials} attempts"));
-            output.print(&causes::cause_text(group));
-            if *is_known {
-                output.print(KNOWN_BUG_NOTE);
-            }
-            if let Some(both) = coincidence {
-                output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
-            }
-            output.print(&format!("Replay with: {replay}"));
+    }
+
+    fn print_finding(
+        &self,
+        stored: &Stored,
+        (found, group): (&FailingRun, &CauseGroup),
+        output: &OutputArgs,
+    ) {
+        let Stored { path, shrunk, is_known, coincidence, message, record } = stored;
+        let paint = output.paint();
+        let verdict = paint.with(Ink::Strong, &format!("violated: {}", found.violation.property));
+        output.print(&format!("{verdict}\n{}", causes::explanation(message, &group.cause)));
+        if *is_known && group.cause.bug.is_none() {
+            output.print(UNNAMED_BUG_NOTE);
         }
+        if let Some(both) = coincidence {
+            output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
+        }
+        let (faults, trials) = (plural(shrunk.case.plan.len() as u64, "fault"), shrunk.trials);
+        output.print(&format!("{}: minimized to {faults} in {trials} attempts", path.display()));
+        output.print(&format!("Replay with: {}\n", replay_command(path)));
+        let options = report::run::text::TextOptions { paint, details: false };
+        output.print(&report::run::text::run(record, options));
+        if group.accepted.is_none() {
+            output.print(&causes::cause_text(group, self.searched.report.runs));
+        }
+        output.print("\n");
+    }
+
+    /// The findings, and the exceeded shares of which a merge has no run.
+    fn failures(&self) -> usize {
+        let unaccepted = self.findings.iter().filter(|(_, group)| group.accepted.is_none());
+        unaccepted.count() + self.design.exceeded(&self.searched).len()
     }
 
     fn nothing_found(&self) -> &'static str {
-        if self.design.accepted.is_empty() {
+        if self.design.accepted.iter().all(Accepted::is_promise) {
             "no violations found"
         } else {
             "no new violations found"
@@ -93,16 +117,15 @@ impl Results<'_> {
         let found = self.findings.iter().map(|(found, _)| found.clone()).collect();
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
         let mut json = report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
-        causes::extend_json(&mut json, &self.design.accepted, &self.searched.causes);
+        causes::extend_json(&mut json, self.design, &self.searched, &self.findings);
         self.hypothetical.label_json(json)
     }
 
     /// Writes the CI reports. `saved` is the outcome of writing the campaign's other files.
     pub(super) fn conclude(&self, args: &FuzzArgs, saved: Outcome) -> Outcome {
         let Results { design, searched, inconclusive, .. } = self;
-        let accepted =
-            causes::accepted_results(&design.accepted, &searched.causes, &design.reproduce);
-        if !self.findings.is_empty() {
+        let accepted = causes::accepted_results(design, searched);
+        if 0 < self.failures() {
             let scenario = design.read(&[])?;
             let mut results: Vec<TestResult> = Vec::new();
             for ((found, group), stored) in self.findings.iter().zip(&self.stored) {

@@ -64,6 +64,15 @@ pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
 
 /// Renders the coverage and the violated properties.
 pub(crate) fn statistics(campaign: &FuzzReport, paint: Paint) -> String {
+    totals(campaign) + &coverage(campaign) + &violated(campaign, paint)
+}
+
+/// Like [`statistics`], without the tables that would bury a finding.
+pub(crate) fn without_tables(campaign: &FuzzReport, paint: Paint) -> String {
+    totals(campaign) + &violated(campaign, paint)
+}
+
+fn totals(campaign: &FuzzReport) -> String {
     let mut out = String::new();
     let simulated = rounded(campaign.simulated);
     let _ = writeln!(
@@ -83,16 +92,23 @@ pub(crate) fn statistics(campaign: &FuzzReport, paint: Paint) -> String {
     for (runs, what) in incomplete.into_iter().filter(|(runs, _)| 0 < *runs) {
         let _ = writeln!(out, "{runs} of them {what}");
     }
-    out.push('\n');
-    out.push_str(
-        "Faults injected, by timing (a phase name means after that phase of a recovery):\n",
-    );
+    out
+}
+
+fn coverage(campaign: &FuzzReport) -> String {
+    let mut out =
+        "\nFaults injected, by timing (a phase name means after that phase of a recovery):\n"
+            .to_string();
     out.push_str(&table(campaign));
     out.push_str("\nRuns in which each event of interest occurred:\n");
     for (goal, runs) in campaign.goals() {
         let _ = writeln!(out, "{:<16}{runs:>7}", goal.trim_start_matches("sometimes/"));
     }
-    out.push('\n');
+    out + "\n"
+}
+
+fn violated(campaign: &FuzzReport, paint: Paint) -> String {
+    let mut out = String::new();
     for found in &campaign.found {
         let property = paint.with(Ink::Strong, found.violation.property);
         let runs = campaign.violating.get(found.violation.property).copied().unwrap_or_default();

@@ -22,6 +22,20 @@ pub struct Cause {
     pub symptom: String,
     /// The most severe kinds of fault without which the run passes.
     pub needs: BTreeSet<String>,
+    /// The part of `needs` that is not shown: helper processes that only share a faulted host, and
+    /// names that only older accepted findings use.
+    #[serde(skip)]
+    pub(crate) incidental: BTreeSet<String>,
+    /// The known mechanisms that the state of the servers shows.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub mechanisms: BTreeSet<String>,
+    /// The known upstream bug whose fix alone makes the run pass.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bug: Option<String>,
+    /// 1 if one of the run's faults suffices, 2 if none does, and 0 if that is unknown or no fault
+    /// is needed.
+    #[serde(default)]
+    pub min_faults: u8,
 }
 
 impl Cause {
@@ -38,13 +52,39 @@ impl Cause {
             && (other.upstream_bug || !self.upstream_bug)
             && (self.symptom.is_empty() || self.symptom == other.symptom)
             && self.needs.is_subset(&other.needs)
+            && self.mechanisms.is_subset(&other.mechanisms)
+            && (self.bug.is_none() || self.bug == other.bug)
+            && self.min_faults <= other.min_faults
+    }
+
+    /// The faults that the failure needs, for display.
+    pub fn main_needs(&self) -> BTreeSet<String> {
+        &self.needs - &self.incidental
+    }
+
+    /// Whether both have the same named bug or mechanisms, through whichever faults and symptoms.
+    fn has_same_origin(&self, other: &Cause) -> bool {
+        match &self.bug {
+            Some(_) => self.bug == other.bug,
+            None => {
+                !self.mechanisms.is_empty()
+                    && (&self.mechanisms, self.min_faults, &other.bug)
+                        == (&other.mechanisms, other.min_faults, &None)
+            }
+        }
     }
 
     /// A stable identifier.
     pub fn id(&self) -> u64 {
-        let Cause { property, injected_bugs, upstream_bug, symptom, needs } = self;
+        let Cause { property, injected_bugs, upstream_bug, symptom, needs, .. } = self;
         let (bugs, needs) = (listed(injected_bugs), listed(needs));
-        hash(format!("{property}\n{bugs}\n{upstream_bug}\n{symptom}\n{needs}").as_bytes())
+        let mut text = format!("{property}\n{bugs}\n{upstream_bug}\n{symptom}\n{needs}");
+        // Older causes keep their identifiers.
+        if !self.mechanisms.is_empty() || self.bug.is_some() || 1 < self.min_faults {
+            let (mechanisms, bug) = (listed(&self.mechanisms), self.bug.as_deref().unwrap_or(""));
+            text += &format!("\n{mechanisms}\n{bug}\n{}", self.min_faults);
+        }
+        hash(text.as_bytes())
     }
 }
 
@@ -54,16 +94,20 @@ fn listed(names: &BTreeSet<String>) -> String {
 
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.property)?;
+        let is_named = !self.mechanisms.is_empty() || self.bug.is_some();
+        let is_any = is_named && self.property == Cause::ANY_PROPERTY;
+        f.write_str(if is_any { "any property" } else { &self.property })?;
         let parts = [
             (": injected bug ", &listed(&self.injected_bugs)),
             (": ", &self.symptom),
-            ("; needs ", &listed(&self.needs)),
+            ("; needs ", &listed(&self.main_needs())),
+            ("; mechanism ", &listed(&self.mechanisms)),
+            ("; upstream bug ", &self.bug.clone().unwrap_or_default()),
         ];
         for (label, text) in parts.into_iter().filter(|(_, text)| !text.is_empty()) {
             write!(f, "{label}{text}")?;
         }
-        f.write_str(if self.upstream_bug { "; upstream bug" } else { "" })
+        f.write_str(if self.upstream_bug && self.bug.is_none() { "; upstream bug" } else { "" })
     }
 }
 
@@ -86,7 +130,9 @@ pub struct Causes(Vec<CauseGroup>);
 
 impl Causes {
     pub(super) fn insert(&mut self, group: CauseGroup) {
-        match self.0.iter_mut().find(|known| known.cause == group.cause) {
+        // A shard does not store the incidental needs.
+        let is_same = |known: &Cause| known.covers(&group.cause) && group.cause.covers(known);
+        match self.0.iter_mut().find(|known| is_same(&known.cause)) {
             Some(known) => known.runs = known.runs.saturating_add(group.runs),
             None => self.0.push(group),
         }
@@ -116,7 +162,8 @@ impl Causes {
         self.unaccepted().any(|group| !before.covers(&group.cause))
     }
 
-    /// The causes that are not accepted, each merged into the most general one that covers it.
+    /// The causes that are not accepted, each merged into the most general one that covers it, and
+    /// into the first with the same bug or mechanism.
     pub fn findings(&self) -> Vec<CauseGroup> {
         let is_general = |group: &&CauseGroup| {
             self.unaccepted().filter(|other| other.cause.covers(&group.cause)).count() == 1
@@ -128,11 +175,24 @@ impl Causes {
                 finding.runs += group.runs;
             }
         }
-        findings
+
+        let mut by_origin: Vec<CauseGroup> = Vec::new();
+        for group in findings {
+            match by_origin.iter_mut().find(|it| it.cause.has_same_origin(&group.cause)) {
+                Some(finding) => finding.runs += group.runs,
+                None => by_origin.push(group),
+            }
+        }
+        by_origin
+    }
+
+    /// The causes that the accepted finding with this index covers.
+    pub fn accepted_by(&self, index: usize) -> impl Iterator<Item = &CauseGroup> {
+        self.0.iter().filter(move |group| group.accepted == Some(index))
     }
 
     /// The number of runs that the accepted finding with this index covers.
     pub fn accepted_runs(&self, index: usize) -> u64 {
-        self.0.iter().filter(|group| group.accepted == Some(index)).map(|group| group.runs).sum()
+        self.accepted_by(index).map(|group| group.runs).sum()
     }
 }

@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
-use hadr_faults::{End, Fault, InjectionOutcome, Kind};
+use hadr_faults::{End, Fault, Injection, InjectionOutcome, Kind};
 use hadr_runner::{CheckedRun, Session};
+use hadr_scenario::model::Restart;
 
+const PERMANENT: &str = "permanent loss of";
 /// About as long as a host takes to boot.
 const BOOT_TIME: SimDuration = SimDuration::from_secs(60);
 
@@ -37,7 +39,11 @@ pub(super) fn classify(
         let special = |what| (Severity::Special, of_roles(what));
         let class = match &fault.kind {
             Kind::Supervise => return None,
-            _ if matches!(fault.until, End::Tolerated | End::Never) => special("permanent loss of"),
+            _ if matches!(fault.until, End::Tolerated | End::Never) => {
+                let (severity, mut names) = special(PERMANENT);
+                names.extend(restarted_roles(fault, injection, design).map(crash_of));
+                (severity, names)
+            }
             Kind::Kill | Kind::Restart { .. } => (Severity::Crash, of_roles("crash of")),
             Kind::PowerLoss => special("power loss on"),
             Kind::NewAddress => special("new address of"),
@@ -69,6 +75,43 @@ pub(super) fn classify(
         (!class.1.is_empty()).then_some(class)
     });
     classes.collect()
+}
+
+fn crash_of(role: &str) -> String {
+    format!("crash of {role}")
+}
+
+/// The roles that a kill affects although their supervisor starts them again.
+fn restarted_roles<'a>(
+    fault: &Fault,
+    injection: &Injection,
+    design: &'a Session,
+) -> impl Iterator<Item = &'a str> {
+    let is_kill = fault.kind == Kind::Kill;
+    design.affected_roles(injection).into_iter().filter(move |role| {
+        let mut all = design.scenario().topology.processes.iter();
+        is_kill && all.any(|process| process.role == *role && process.restart != Restart::None)
+    })
+}
+
+/// The names from [`classify`] that would mislead a reader. Accepted findings may still use them.
+pub(super) fn incidental_needs(
+    plan: &[Fault],
+    run: &CheckedRun,
+    design: &Session,
+) -> BTreeSet<String> {
+    let processes = &design.scenario().topology.processes;
+    let is_helper = |role: &&str| processes.iter().all(|process| process.role != *role);
+    let mut names = BTreeSet::new();
+    for ((injection, fault), class) in run.outcomes_of(plan).zip(classify(plan, run, design)) {
+        let restarted = restarted_roles(fault, injection, design);
+        names.extend(restarted.map(|role| format!("{PERMANENT} {role}")));
+        for role in design.affected_roles(injection).into_iter().filter(is_helper) {
+            let own = class.iter().flat_map(|(_, own)| own);
+            names.extend(own.filter(|name| name.rsplit(' ').next() == Some(role)).cloned());
+        }
+    }
+    names
 }
 
 /// The number of values of `attempt` for which [`milder`] differs.

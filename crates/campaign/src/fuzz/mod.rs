@@ -39,7 +39,7 @@ use self::triage::{Diagnosis, Triage, run_plan};
 use super::pool::{Panicked, Pool};
 
 /// Incremented when plan generation or evaluation changes, which invalidates stored results.
-pub const VERSION: u64 = 12;
+pub const VERSION: u64 = 13;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;

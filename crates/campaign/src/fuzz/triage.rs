@@ -6,11 +6,12 @@ use std::collections::BTreeSet;
 use hadr_faults::Fault;
 use hadr_faults::draw::final_supervision;
 use hadr_oracle::Violation;
+use hadr_runner::internal::mechanisms;
 use hadr_runner::{CheckedRun, Session};
 
 use super::Trial;
 use super::cause::Cause;
-use super::fault_class::{FaultClass, SUBSTITUTES, classify, milder};
+use super::fault_class::{FaultClass, SUBSTITUTES, classify, incidental_needs, milder};
 use super::symptom::{main_violation, symptom};
 
 /// Patching shifts event timing, so one passing run could be chance.
@@ -31,6 +32,8 @@ pub struct Triage<'a> {
     pub injected: Option<(&'a [String], WithBugs<'a>)>,
     /// Builds a warmed-up session with the known upstream bugs patched, if the design has any.
     pub patched: Option<&'a (dyn Fn(u64) -> Session + Sync)>,
+    /// The names of the design's known upstream bugs, and its sessions with some of them fixed.
+    pub known_bugs: Option<(&'a [String], WithBugs<'a>)>,
 }
 
 /// The cause of one run's violation.
@@ -72,15 +75,63 @@ impl Triage<'_> {
             cause.injected_bugs.extend(needed);
         } else {
             cause.symptom = symptom(&violation, &trial.result, warm);
-            cause.needs = cause.reduce(&mut plan, &trial.result, warm);
-            cause.upstream_bug = self.patched.is_some_and(|patched| {
-                !(0..PATCHED_SEEDS)
-                    .any(|nth| violates(patched(trial.seed.wrapping_add(nth)), &plan))
-            });
+            let run = cause.reduce(&mut plan, &trial.result, warm);
+            let found = mechanisms(run.as_ref().unwrap_or(&trial.result), violation.property);
+            cause.mechanisms = found.map(|mechanism| mechanism.name().to_string()).collect();
+            cause.min_faults = match cause.needs.contains(NO_FAULT) {
+                true => 0,
+                false if plan.len() == 1 => 1,
+                false => 2 - u8::from(plan.chunks(1).any(|alone| fails_alike(warm, alone, &cause))),
+            };
+            let seeds = || (0..PATCHED_SEEDS).map(|nth| trial.seed.wrapping_add(nth));
+            cause.upstream_bug = self
+                .patched
+                .is_some_and(|patched| !seeds().any(|seed| violates(patched(seed), &plan)));
+            if let Some((bugs, with_fixes)) = self.known_bugs.filter(|_| cause.upstream_bug) {
+                let fails = |fixed: &[String], seeds: u64| {
+                    let mut seeds = (0..seeds).map(|nth| trial.seed.wrapping_add(nth));
+                    seeds.any(|seed| violates(with_fixes(fixed, seed), &plan))
+                };
+                cause.bug = responsible_bug(bugs, fails);
+            }
         }
         let accepted = self.accepted.iter().position(|known| known.covers(&cause));
         Some(Diagnosis { cause, accepted, plan, violation })
     }
+}
+
+/// Whether `plan` leads to the cause's property or to one of its mechanisms.
+fn fails_alike(warm: &Session, plan: &[Fault], cause: &Cause) -> bool {
+    let run = run_plan(warm.clone(), plan);
+    run.violations.iter().any(|found| {
+        found.property == cause.property
+            || mechanisms(&run, found.property).any(|it| cause.mechanisms.contains(it.name()))
+    })
+}
+
+/// Names the bug behind a failure that patching removes. `fails` takes the bugs to fix and the
+/// number of seeds to try.
+///
+/// Any fix that shifts the timing can hide a failure. A bug is therefore named if the run still
+/// fails with all others fixed, or if no other fix makes a difference.
+fn responsible_bug(bugs: &[String], fails: impl Fn(&[String], u64) -> bool) -> Option<String> {
+    let (needed, others): (Vec<_>, Vec<_>) =
+        bugs.iter().partition(|bug| !fails(std::slice::from_ref(bug), 1));
+    if let [only] = needed[..] {
+        return Some(only.clone());
+    }
+    let suffices = |bug: &&String, seeds| {
+        fails(&Vec::from_iter(bugs.iter().filter(|other| other != bug).cloned()), seeds)
+    };
+    let found = needed.iter().find(|bug| suffices(bug, PATCHED_SEEDS));
+    let found = found.or_else(|| others.iter().find(|bug| needed.is_empty() && suffices(bug, 1)));
+    // Two bugs may be needed together. Either then names the failure.
+    let is_needed = |bug: &&&String| !fails(std::slice::from_ref(bug), PATCHED_SEEDS);
+    let together = || {
+        let all_others = Vec::from_iter(others.iter().copied().cloned());
+        needed.iter().find(is_needed).filter(|_| fails(&all_others, 1))
+    };
+    found.or_else(together).map(|bug| (*bug).clone())
 }
 
 impl Cause {
@@ -91,27 +142,39 @@ impl Cause {
         })
     }
 
-    /// Whether `run`, a run of `plan`, has this cause's symptom and a fault that it needs.
+    /// Whether `run`, a run of `plan`, has this cause's symptom and mechanisms, and a fault that it needs.
     pub(crate) fn fits(&self, plan: &[Fault], run: &CheckedRun, design: &Session) -> bool {
         let mut classes = classify(plan, run, design).into_iter().flatten();
         let needs_none = self.needs.iter().all(|need| need == NO_FAULT);
+        let shown = BTreeSet::from_iter(mechanisms(run, &self.property).map(|it| it.name()));
         self.has_symptom(run, design)
+            && (!self.injected_bugs.is_empty() || self.mechanisms.iter().eq(shown))
             && (needs_none || classes.any(|(_, names)| !names.is_disjoint(&self.needs)))
     }
 
-    /// Removes or weakens classes of fault, most severe first, while the symptom remains. Returns
-    /// the most severe ones that are left. Milder faults only set the scene, in many possible ways.
-    fn reduce(&self, plan: &mut Vec<Fault>, run: &CheckedRun, warm: &Session) -> BTreeSet<String> {
-        let mut classes = classify(plan, run, warm);
+    /// Removes or weakens classes of fault, most severe first, while the symptom remains, and sets
+    /// `needs` to the most severe ones that are left. Milder faults only set the scene, in many
+    /// possible ways. Returns the run of the reduced plan, if it differs.
+    fn reduce(
+        &mut self,
+        plan: &mut Vec<Fault>,
+        run: &CheckedRun,
+        warm: &Session,
+    ) -> Option<CheckedRun> {
+        let (mut classes, mut reduced) = (classify(plan, run, warm), None);
         let mut tried: BTreeSet<FaultClass> = BTreeSet::new();
         loop {
             let Some((severity, _)) = classes.iter().flatten().max() else {
-                return [NO_FAULT.to_string()].into();
+                self.needs = [NO_FAULT.to_string()].into();
+                return reduced;
             };
             let most_severe = classes.iter().flatten().filter(|class| class.0 == *severity);
             let Some(class) = most_severe.clone().find(|class| !tried.contains(class)).cloned()
             else {
-                return most_severe.flat_map(|(_, names)| names.clone()).collect();
+                self.needs = most_severe.flat_map(|(_, names)| names.clone()).collect();
+                self.incidental = incidental_needs(plan, reduced.as_ref().unwrap_or(run), warm);
+                self.incidental.retain(|need| self.needs.contains(need));
+                return reduced;
             };
             let mut variants = Vec::from_iter((0..SUBSTITUTES).map(|attempt| {
                 Vec::from_iter(plan.iter().zip(&classes).filter_map(|(fault, own)| {
@@ -128,10 +191,36 @@ impl Cause {
                 let run = run_plan(warm.clone(), &variant);
                 if self.has_symptom(&run, warm) {
                     (classes, *plan) = (classify(&variant, &run, warm), variant);
+                    reduced = Some(run);
                     tried.clear();
                     break;
                 }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::responsible_bug;
+
+    /// `fails` receives the bugs that are still present.
+    fn blamed(fails: impl Fn(&str) -> bool) -> Option<String> {
+        let bugs = ["a", "b", "c"].map(String::from);
+        responsible_bug(&bugs, |fixed, _| {
+            fails(&String::from_iter(bugs.iter().filter(|bug| !fixed.contains(bug)).cloned()))
+        })
+    }
+
+    #[test]
+    fn names_the_bug_that_a_failure_needs() {
+        assert_eq!(blamed(|present| present.contains('b')).unwrap(), "b");
+        assert_eq!(blamed(|present| present.contains(['b', 'c'])).unwrap(), "b");
+        assert_eq!(blamed(|present| present.contains("bc")).unwrap(), "b");
+    }
+
+    #[test]
+    fn ignores_a_fix_that_only_shifts_the_timing() {
+        assert_eq!(blamed(|present| ["abc", "ac", "c"].contains(&present)).unwrap(), "c");
     }
 }

@@ -29,7 +29,7 @@ impl PlanGenerator<'_> {
             _ => return None,
         };
         Some(Fault {
-            name: unique_name("climate", existing),
+            name: unique_name("background", existing),
             kind,
             target: Target { of: Group::Everything, pick: Pick::All },
             when: When::at(from),
@@ -66,7 +66,7 @@ impl PlanGenerator<'_> {
             let after = self.duration(SimDuration::from_secs(1), SimDuration::from_secs(20));
             let window = Window { since: from, before: None };
             plan.push(Fault {
-                name: unique_name("gone", plan),
+                name: unique_name("permanent loss", plan),
                 kind,
                 // If two nodes are active, one must survive.
                 target: Target { of, pick: Pick::Newest },

@@ -376,7 +376,7 @@ fn unique_name(name: &str, existing: &[Fault]) -> String {
 pub fn final_supervision() -> Fault {
     let when = When { trigger: Trigger::OthersOver, ..When::at(SUPERVISION_DELAY) };
     Fault {
-        name: "looked after".to_string(),
+        name: "restart stopped daemons".to_string(),
         kind: Kind::Supervise,
         target: Target { of: Group::Everything, pick: Pick::All },
         when,

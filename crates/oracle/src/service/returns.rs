@@ -9,6 +9,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{Action, HistoryEvent, OpId, Outcome, ServiceName, kind};
 
+use crate::internal::to_milliseconds;
 use crate::{Checker, Evidence, Findings, GRACE, Gap, Property};
 
 pub const PROPERTY: Property = Property {
@@ -139,8 +140,10 @@ impl Checker for Recovers {
                 continue;
             }
             let claim = format!(
-                "{name} served {unserved} between {healed} s, when all temporary faults had \
-                 ended, and {deadline} s"
+                "{name} served {unserved} between {} s, when all temporary faults had ended, and \
+                 {} s",
+                to_milliseconds(healed),
+                to_milliseconds(deadline)
             );
             findings.report(deadline, PROPERTY.name, Evidence { claim, events: vec![] });
         }

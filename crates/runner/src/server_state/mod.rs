@@ -1,5 +1,7 @@
 //! Adds what the servers' state shows to what the clients measured. It dispatches no event.
 
+mod liveness;
+pub(crate) mod mechanisms;
 mod partial_outages;
 mod unrecovered;
 mod view;
@@ -11,6 +13,7 @@ use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{EventName, HistoryEvent, ResourceName};
+pub(crate) use liveness::Liveness;
 pub(crate) use partial_outages::PartialOutages;
 pub(crate) use unrecovered::still_degraded;
 
@@ -29,9 +32,6 @@ pub(crate) struct ServerState {
 impl Session {
     #[inline(always)]
     pub(crate) fn observe_servers(&mut self, entry: &Stamped, event: &HistoryEvent) {
-        if self.ends_when_violated {
-            return;
-        }
         if let HistoryEvent::RoleServed { resource, .. }
         | HistoryEvent::Reached { resource, write: false, .. } = *event
         {

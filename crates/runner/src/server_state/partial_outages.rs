@@ -11,6 +11,7 @@ use hadr_core::engine::time::SimTime;
 use hadr_measure::internal::is_stranded;
 use hadr_status::{Probe, ProcessState, Shortfall, Store, View, inspector};
 
+use super::liveness::Shortfalls;
 use super::view::SessionView;
 use crate::Session;
 
@@ -56,8 +57,7 @@ impl PartialOutages {
         self.services.values().flat_map(|periods| &periods.shortfalls).map(|(_, found)| found)
     }
 
-    /// Returns the unavailable data by service.
-    fn find(&mut self, view: &SessionView<'_>) -> BTreeMap<String, Vec<(Store, Shortfall)>> {
+    pub(super) fn find(&mut self, view: &SessionView<'_>) -> Shortfalls {
         let mut found = BTreeMap::<_, Vec<_>>::new();
         let Some(inspector) = inspector() else { return found };
 
@@ -137,7 +137,9 @@ impl Session {
     }
 
     pub(crate) fn probe_stores(&mut self) {
-        if !self.is_fuzzed() && self.scenario.run.warm_up <= self.now().since_start() {
+        if self.is_fuzzed() {
+            self.check_liveness();
+        } else if self.scenario.run.warm_up <= self.now().since_start() {
             let mut outages = std::mem::take(&mut self.partial_outages);
             outages.probe(&SessionView(self));
             self.partial_outages = outages;
@@ -147,7 +149,7 @@ impl Session {
     /// Called at every whole second.
     pub(crate) fn probe_stores_if_due(&mut self) {
         let PartialOutages { first_change, next_probe, .. } = self.partial_outages;
-        let is_due = first_change.is_some() || next_probe <= Some(self.now());
+        let is_due = self.is_fuzzed() || first_change.is_some() || next_probe <= Some(self.now());
         // A warm-up does not know yet whether it will be fuzzed.
         if is_due && self.scenario.run.warm_up < self.now().since_start() {
             self.probe_stores();

@@ -7,7 +7,7 @@ use hadr_measure::Measured;
 use hadr_measure::internal::is_stranded;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_oracle::Gap;
-use hadr_status::{Outlook, ProcessState, View, Wait, inspector};
+use hadr_status::{Outlook, ProcessState, Shortfall, Store, View, Wait, inspector};
 
 use super::partial_outages::Periods;
 use super::view::SessionView;
@@ -35,7 +35,7 @@ impl Session {
         for (service, measure) in self.names.services.iter().zip(&measured.services) {
             let own = periods.get(service).cloned().unwrap_or_default();
             if measure.rto.censored() || own.open_since.is_some() {
-                waits.insert(service.clone(), self.waits_of(service, &own));
+                waits.insert(service.clone(), self.waits_of(service, &own.shortfalls));
             }
         }
         FinalState {
@@ -48,7 +48,7 @@ impl Session {
         }
     }
 
-    fn waits_of(&self, service: &str, periods: &Periods) -> Vec<Wait> {
+    pub(super) fn waits_of(&self, service: &str, shortfalls: &[(Store, Shortfall)]) -> Vec<Wait> {
         let (view, mut waits) = (SessionView(self), Vec::new());
         let Some(inspector) = inspector() else { return waits };
         for client in self.population.all() {
@@ -56,7 +56,7 @@ impl Session {
                 && view.state(client.process) == ProcessState::Running
                 && !is_stranded(&self.measures, client.process)
             {
-                for wait in inspector.waits(&view, client, &periods.shortfalls) {
+                for wait in inspector.waits(&view, client, shortfalls) {
                     if !waits.contains(&wait) {
                         waits.push(wait);
                     }

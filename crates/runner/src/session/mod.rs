@@ -28,7 +28,7 @@ use super::history_log::HistoryLog;
 use super::injector::FaultInjector;
 use super::lineage::Lineage;
 use super::record::Weight;
-use super::server_state::{PartialOutages, ServerState};
+use super::server_state::{Liveness, PartialOutages, ServerState};
 use super::site_clients::SiteClients;
 use super::timeline::Timeline;
 
@@ -74,6 +74,7 @@ pub struct Session {
     pub(super) disks: DiskChanges,
     pub(super) servers: ServerState,
     pub(super) partial_outages: PartialOutages,
+    pub(super) liveness: Liveness,
     pub(super) event_times: EventTimes,
     pub(super) jobs: Option<hadr_measure::evidence::JobTotals>,
     pub(super) deliveries: Deliveries,
@@ -197,6 +198,7 @@ impl Session {
             disks: DiskChanges::default(),
             servers: ServerState::default(),
             partial_outages: PartialOutages::default(),
+            liveness: Liveness::default(),
             event_times: EventTimes::default(),
             jobs: None,
             deliveries: Deliveries::new(zero),
@@ -279,7 +281,7 @@ impl Session {
         if !self.injector.all_over() || self.world.longest_lease() == SimDuration::MAX {
             return false;
         }
-        if self.awaits_repair_of_data() {
+        if self.awaits_repair_of_data() || self.awaits_data() {
             return false;
         }
         let run = &self.scenario.run;
@@ -457,6 +459,7 @@ impl Session {
         }
         if self.injector.all_over() && !self.heal_recorded && self.injector.all_heal() {
             self.heal_recorded = true;
+            self.liveness.on_healed(self.world.now());
             self.world.record(ProcessId::NONE, HistoryEvent::Healed);
         }
         has_acted

@@ -1,0 +1,174 @@
+//! Tests the role `external` through the command line.
+
+use serde_json::{Value, json};
+
+use crate::cli::Folder;
+
+const DESIGN: &str = "builtin/fuzz/external.toml";
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
+fn example(file_and_arguments: &str) -> String {
+    format!("--program 'controller=python3 {ROOT}/examples/external/{file_and_arguments}'")
+}
+
+/// Runs scripted programs, and returns the inputs of `ctl1` after `started`.
+fn inputs_of(scripts: &Value, more: &str) -> Vec<Value> {
+    let folder = Folder::new();
+    folder.file("script.json", &scripts.to_string());
+    let (_, text) = folder.run(&format!(
+        "run {DESIGN} --set run.horizon=20s --details {more} \
+         --program 'controller=python3 {ROOT}/tests/data/scripted_program.py script.json'"
+    ));
+    let own = text.lines().filter(|line| line.contains(" ctl1 "));
+    let logs = own.filter_map(|line| line.split_once("log: ")?.1.parse().ok());
+    let inputs = Vec::from_iter(logs.skip(1));
+    assert!(!inputs.is_empty(), "{text}");
+    inputs
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn zookeeper_calls_have_payloads_versions_and_watches() {
+    let zk = |request: Value| json!([{ "zk": { "id": 1, "request": request } }]);
+    let script = json!([
+        [{ "arm": { "timer": "wait", "ms": 10_000 } }],
+        [{ "zk-connect": { "timeout_ms": 6_000 } }],
+        zk(json!({ "create": { "path": "/a", "data": "AP8=" } })),
+        zk(json!({ "create": { "path": "/a/n-", "ephemeral": true, "sequential": true } })),
+        zk(json!({ "get-data": { "path": "/a", "watch": true } })),
+        zk(json!({ "set-data": { "path": "/a", "data": "eA==", "version": 7 } })),
+        zk(json!({ "multi": [
+            { "check": { "path": "/a", "version": 0 } },
+            { "set-data": { "path": "/a", "data": "eA==" } },
+        ] })),
+        [],
+        zk(json!({ "get-children": { "path": "/a" } })),
+        [{ "zk-close": {} }],
+    ]);
+    let inputs = inputs_of(&json!({ "ctl1": script }), "");
+    let fields = ["state", "path", "path", "data", "error", "event"];
+    let values = Vec::from_iter(inputs[1..].iter().zip(fields).map(|(input, field)| &input[field]));
+    assert_eq!(values, ["connected", "/a", "/a/n-0000000000", "AP8=", "bad-version", "data-changed"]);
+    assert_eq!(inputs[7]["results"][1]["stat"]["version"], 1);
+    assert_eq!(inputs[8]["children"], json!(["n-0000000000"]));
+    assert_eq!(inputs[9]["state"], "closed");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn peers_exchange_messages_and_a_fenced_host_is_silent() {
+    let listener = json!([
+        [{ "listen": { "port": 9 } }],
+        [],
+        [{ "send": { "conn": "#1", "message": { "pong": [1] } } }],
+        [{ "send": { "conn": "#1", "message": "still running" } }],
+    ]);
+    let ping = json!({ "send": { "conn": "peer", "message": "ping" } });
+    let caller = json!([
+        [{ "arm": { "timer": "wait", "ms": 2_000 } }],
+        [{ "connect": { "to": "ctl2", "port": 9, "conn": "peer" } }],
+        [ping],
+        [{ "fence": { "id": 4, "target": "ctl2" } }],
+        [ping],
+    ]);
+    let inputs = inputs_of(&json!({ "ctl1": caller, "ctl2": listener }), "");
+    assert_eq!(inputs[2]["message"], json!({ "pong": [1] }));
+    assert_eq!(inputs[3], json!({ "input": "fenced", "id": 4, "outcome": "off" }));
+    assert!(inputs[4..].iter().all(|input| input["input"] != "message"), "{inputs:?}");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn only_a_fencing_token_survives_the_fuzzer() {
+    let folder = Folder::new();
+    let fuzz = format!("fuzz {DESIGN} --runs 160 --out out");
+    folder.expect(&format!("{fuzz} {}", example("controller.py")), 0, "no violations found");
+
+    let careless = example("controller.py --no-token");
+    let (status, text) = folder.run(&format!("{fuzz} {careless}"));
+    assert!(status == 1 && text.starts_with("violated: log/fenced-copy\n"), "{text}");
+    assert!(text.contains("minimized to 1 fault") && text.contains("--no-token'"), "{text}");
+    folder.expect(&format!("replay out {careless}"), 1, "a deposed leader");
+    folder.expect(&format!("replay out --runs 8 {}", example("controller.py")), 0, "");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn missing_leader_is_a_violation() {
+    let folder = Folder::new();
+    folder.file("script.json", "{}");
+    let program = format!("'controller=python3 {ROOT}/tests/data/scripted_program.py script.json'");
+    let fuzz = format!("fuzz {DESIGN} --runs 16 --out out --program {program}");
+    folder.expect(&fuzz, 1, "still waiting for an accepted write from a leader");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn controller_fences_and_promotes_a_namenode() {
+    let run = format!(
+        "run builtin/fuzz/external-hdfs.toml --details {} \
+         --set 'fault=[{{kind=\"stop\",target=\"active-namenode\",at=\"1s\",for=\"5m\"}}]'",
+        example("zkfc.py")
+    );
+    let (status, text) = Folder::new().run(&run);
+    let fenced = text.find("powered off the host of nn").unwrap_or(usize::MAX);
+    assert!(status == 0 && Some(fenced) < text.rfind("to become active"), "{text}");
+}
+
+#[test]
+fn failures_of_the_program_are_reported_with_its_errors() {
+    let folder = Folder::new();
+    for (script, cause) in [
+        ("read a; echo Traceback: line 7 >&2", "exited without responding"),
+        ("read a; echo Traceback: line 7 >&2", "\n    Traceback: line 7\n"),
+        (r#"read a; echo '[{"zk":{"id":1,"request":"sync"}}]'; read a"#, "use `zk-connect` first"),
+        (r#"read a; echo '[{"write":{"id":1}}]'; read a"#, "record `claimed` before writing"),
+        (r#"while read a; do echo '[{"arm":{"timer":"t","ms":0}}]'; done"#, "busy loop"),
+        (
+            r#"while read a; do echo '[{"arm":{"timer":"'$$'","ms":900}}]'; done"#,
+            "not deterministic",
+        ),
+    ] {
+        folder.file("program.sh", script);
+        let fuzz = format!("fuzz {DESIGN} --runs 16 --out out --program 'controller=sh program.sh'");
+        folder.expect(&fuzz, 2, cause);
+    }
+}
+
+#[test]
+fn no_file_can_start_a_program_and_no_run_is_cached() {
+    let folder = Folder::new();
+    folder.file("program.sh", "echo >> started; while read a; do echo '[]'; done");
+    let program = "--program 'controller=sh program.sh --password hunter2'";
+    let short = "--set run.horizon=20s";
+    let started = || folder.read("started").len();
+
+    let compare = format!("compare {DESIGN} {short} --runs 2 --cache-dir cache --out many {program}");
+    folder.run(&compare);
+    let once = started();
+    folder.run(&compare);
+    assert!(0 < once && started() == 2 * once);
+
+    let (_, text) = folder.run(&format!("run {DESIGN} {short} --out one {program}"));
+    assert!(text.contains("controller=sh program.sh --password") && !text.contains("hunter2"));
+    let fuzz = format!("fuzz {DESIGN} --runs 16 --shard 1/1 --out shards --quiet {program}");
+    folder.run(&fuzz);
+    let before = started();
+    for command in ["replay one", "replay many", "replay shards", "merge shards --out merged"] {
+        folder.expect(command, 2, "--program controller=");
+    }
+    assert_eq!(started(), before);
+}
+
+#[test]
+fn unused_or_malformed_program_is_refused() {
+    let folder = Folder::new();
+    for (design, program, error) in [
+        (DESIGN, "control=true", "did you mean controller?"),
+        (DESIGN, "./controller", "expected NAME=COMMAND"),
+        (DESIGN, "controller=./missing", "./missing"),
+        ("builtin/fuzz/zookeeper.toml", "controller=true", "no process of the role `external`"),
+    ] {
+        folder.expect(&format!("fuzz {design} --runs 16 --out out --program {program}"), 2, error);
+    }
+}
