@@ -13,6 +13,7 @@ use hadr_core::protocol::{Outbox, Sink};
 use hadr_core::rpc::hadoop_ipc::server::{IpcServer, ReplyTo};
 
 use super::action_checks::ActionChecks;
+use super::lag::LagWatch;
 use super::options::{JournalSetup, Options};
 use super::storage::Storage;
 use super::syncer::Syncer;
@@ -40,6 +41,7 @@ pub(super) struct LoadedJournal {
     pub(super) storage: Storage,
     pub(super) syncer: Syncer,
     checks: ActionChecks,
+    lag: LagWatch,
     caller: Option<CurrentCall>,
     /// The first txid of the segment being synced at startup.
     startup_segment: Option<TxId>,
@@ -68,7 +70,16 @@ impl LoadedJournal {
         }
         let (syncer, startup_segment) =
             (Syncer::new(setup.peers.clone()), latest.map(|file| file.start));
-        LoadedJournal { monitor, journal, storage, syncer, checks, caller: None, startup_segment }
+        LoadedJournal {
+            monitor,
+            journal,
+            storage,
+            syncer,
+            checks,
+            lag: LagWatch::default(),
+            caller: None,
+            startup_segment,
+        }
     }
 
     #[cold]
@@ -90,9 +101,20 @@ impl LoadedJournal {
             // A lagging JournalNode does not sync edits that a quorum has already committed.
             let new = edits.last().filter(|edit| info.committed < Some(TxId(edit.txid)));
             confirms = new.map(|edit| (info.epoch, TxId(edit.txid)));
+        } else if let Call::JournaledEdits { since, .. } = call {
+            self.watch_lag(since, ctx);
         }
         self.caller = Some(CurrentCall { reply_to, confirms });
         self.advance(Input::Called(call), server, ctx);
+    }
+
+    fn watch_lag(&mut self, since: TxId, ctx: &mut Ctx<'_>) {
+        let is_hidden =
+            since == self.journal.highest().plus(1) && Some(since) <= self.journal.committed();
+        if is_hidden && self.lag.on_hidden_edit(since, ctx.now().monotonic) {
+            let name = tracepoints::STALLS_READER.event_name();
+            ctx.record(HistoryEvent::Noted { name, fields: [since.0, 0, 0, 0] });
+        }
     }
 
     /// Resumes the current call after a disk operation.
@@ -162,6 +184,9 @@ impl EffectSink<'_, '_> {
                 name: tracepoints::REFUSED_EPOCH.event_name(),
                 fields,
             });
+        } else if let Err(Refusal::SegmentsOverlap) = reply {
+            let name = tracepoints::INVALID_MANIFEST.event_name();
+            self.ctx.record(HistoryEvent::Noted { name, fields: [0; 4] });
         }
         self.ctx.meter(|meters| super::metrics::on_reply(meters, self.storage.resource, &reply));
         self.server.reply(reply_to, Ok(reply), self.ctx);

@@ -34,6 +34,7 @@ mod disk;
 mod http;
 #[doc(hidden)]
 pub mod inspect;
+mod lag;
 mod loaded_journal;
 mod metrics;
 pub mod options;

@@ -37,5 +37,15 @@ pub const REFUSED_EPOCH: EventSpec = EventSpec {
     phrase: "rejected a writer with an epoch below the promised epoch {0}",
     headline: true,
 };
+pub(super) const INVALID_MANIFEST: EventSpec = EventSpec {
+    name: "jn/invalid-manifest",
+    phrase: "failed to list its segments, because two of them overlap",
+    headline: false,
+};
+pub(super) const STALLS_READER: EventSpec = EventSpec {
+    name: "jn/stalls-reader",
+    phrase: "keeps reporting no new edits to a reader, although txid {0} is committed",
+    headline: true,
+};
 
-pub const EVENTS: &[EventSpec] = &[REFUSED_EPOCH];
+pub const EVENTS: &[EventSpec] = &[REFUSED_EPOCH, INVALID_MANIFEST, STALLS_READER];

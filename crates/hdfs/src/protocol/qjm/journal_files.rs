@@ -72,7 +72,9 @@ impl<E: Clone> Journal<E> {
             out.ask(Effect::Scan { edits: file.edits });
         }
         let supersedes = in_progress_ok && self.settings.rules.later_file_supersedes;
-        let effective = supersedes.then(|| self.segments.effective_from(since));
+        // An abandoned file would overlap its successors and fail the call (HDFS-16645). With one
+        // other JournalNode down, no reader could then get past it.
+        let effective = supersedes.then(|| self.segments.effective_from(since).without_abandoned());
         let files = effective.as_ref().unwrap_or(&self.segments);
         let segments = files.manifest(since, in_progress_ok, self.highest)?;
         Ok(Manifest { segments, committed: self.committed })

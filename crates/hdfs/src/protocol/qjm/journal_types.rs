@@ -74,7 +74,7 @@ pub struct JournalRules {
     pub accept_syncs: bool,
     /// Whether unsynced edits are synced before their segment is finalised.
     pub finalize_syncs: bool,
-    /// Whether an in-progress file is only listed up to the start of a later segment.
+    /// Whether an in-progress file is left out of manifests once a later segment exists.
     pub later_file_supersedes: bool,
     /// Whether the cache reports a miss while it holds edits beyond the log's finalised end.
     pub cache_ends_with_log: bool,

@@ -155,6 +155,17 @@ impl Segments {
         Segments { files: files.collect() }
     }
 
+    /// Omits in-progress files that precede a later segment. A writer starts a segment only after
+    /// finalizing the earlier ones on a majority, so every quorum still lists their edits.
+    pub(super) fn without_abandoned(mut self) -> Segments {
+        let latest = self.latest().map(|file| file.start);
+        let abandoned = self.iter().filter(|file| file.in_progress && Some(file.start) != latest);
+        for file in Vec::from_iter(abandoned) {
+            self.drop_in_progress(file.start);
+        }
+        self
+    }
+
     /// `getRemoteEditLogs`. As in getEditLogManifest, the first in-progress file is listed last and
     /// ends at `highest`. In-progress files are not scanned beyond `highest` (`lastReadableTxId`),
     /// except for their first edit.

@@ -98,6 +98,20 @@ fn overlapping_segments_are_not_listed() {
     assert_eq!(harness.manifest(1, true).segments.len(), 2);
 }
 
+#[test]
+fn patched_journal_lists_the_segments_after_an_abandoned_one() {
+    let segments = vec![file(1, 3, true), file(6, 3, false)];
+    let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
+    let mut harness = Harness::from_stored(stored);
+    harness.journal.settings.rules = JournalRules::CORRECT.patched();
+    harness.start(1, 9).unwrap();
+    harness.journal(1, 9, 9, 2).unwrap();
+    let finalized = SegmentState { in_progress: false, ..in_progress(6, 8) };
+    for since in [1, 3, 6] {
+        assert_eq!(harness.manifest(since, true).segments, [finalized, in_progress(9, 10)]);
+    }
+}
+
 /// Observed on real JournalNodes with testbed/findings/LeftOverEdits.java.
 #[test]
 fn lists_dropped_edits_unless_patched() {
