@@ -84,6 +84,11 @@ pub(crate) const RESIGNED: EventSpec = EventSpec {
     phrase: "resigned as controller of epoch {0}",
     headline: true,
 };
+pub(crate) const IGNORES_CONTROLLER: EventSpec = EventSpec {
+    name: "kafka/ignores-controller",
+    phrase: "ignores controller {0p} of epoch {1}, because it has seen epoch {2}",
+    headline: true,
+};
 pub(crate) const BROKER_FAILED: EventSpec =
     EventSpec { name: "kafka/broker-failed", phrase: "marked {0p} as offline", headline: true };
 pub(crate) const LEADS: EventSpec = EventSpec {
@@ -161,6 +166,7 @@ pub(crate) const EVENTS: &[EventSpec] = &[
     CONTROLLER_ELECTED,
     CONTROLLER_READY,
     RESIGNED,
+    IGNORES_CONTROLLER,
     BROKER_FAILED,
     LEADS,
     ISR_CHANGED,

@@ -9,7 +9,10 @@ use crate::network::{Channel, Network, Status};
 use crate::protocol::log::{EpochLog, Fetched};
 use crate::protocol::metadata::MetadataRecord;
 use crate::wire::{QuorumRequest, QuorumResponse, QuorumResult, Request, Response};
-use crate::{keys, tags};
+use crate::{events, keys, tags};
+
+/// A candidate that still runs starts its next election well within this time.
+const ABANDONED_EPOCH: SimDuration = keys::s(30);
 
 #[derive(Clone)]
 pub(super) struct Observer {
@@ -26,6 +29,8 @@ pub(super) struct Observer {
     /// The voter of the last fetch, if it did not respond.
     failed: Option<ProcessId>,
     pub(super) is_backing_off: bool,
+    /// The last epoch for which `IGNORES_CONTROLLER` was recorded.
+    reported_epoch: u32,
 }
 
 impl Observer {
@@ -42,6 +47,7 @@ impl Observer {
             target: None,
             failed: None,
             is_backing_off: false,
+            reported_epoch: 0,
         }
     }
 
@@ -52,6 +58,8 @@ impl Observer {
         // A rejection is not a failure, so the broker stays with a leader that has resigned.
         self.failed = matches!(response, Response::Failed(_)).then_some(from);
         if let Response::Quorum(QuorumResponse { epoch, leader, result }) = response {
+            // As in `maybeHandleCommonResponse`, a candidate's epoch counts too, and voters do not
+            // adopt an epoch from a fetch. See docs/upstream-bugs/kafka.md.
             let is_news = (self.epoch, self.leader.is_some()) < (epoch, leader.is_some());
             if is_news || matches!(result, QuorumResult::Fetched(_)) {
                 (self.epoch, self.leader, self.leader_seen_at) =
@@ -61,9 +69,22 @@ impl Observer {
                 }
                 return;
             }
+            if let Some(leader) = leader.filter(|_| epoch < self.epoch) {
+                self.on_older_leader(leader, epoch, ctx);
+            }
         }
         self.is_backing_off = true;
         ctx.arm(RETRY_BACKOFF, Tag::new(tags::QUORUM_BACKOFF));
+    }
+
+    /// Records, once per epoch, that this broker waits in an epoch which no voter continues.
+    fn on_older_leader(&mut self, leader: ProcessId, epoch: u32, ctx: &mut Ctx<'_>) {
+        let waited = ctx.now().monotonic.since(self.leader_seen_at);
+        if self.leader.is_none() && ABANDONED_EPOCH <= waited && self.reported_epoch < self.epoch {
+            self.reported_epoch = self.epoch;
+            let fields = [leader.0.into(), epoch.into(), self.epoch.into()];
+            events::record(events::IGNORES_CONTROLLER, &fields, ctx);
+        }
     }
 
     fn on_fetched(&mut self, fetched: Fetched<MetadataRecord>) {
