@@ -37,7 +37,7 @@ pub(super) const ROLES: [RoleSpec; 3] = [
                   the proxy",
         build: |build, placed| {
             let services = [QUERY, FIRST_QUERY, DESCRIBE];
-            let (_, operations, servers) = threads(&services, build, placed)?;
+            let (_, operations, sessions) = threads(&services, build, placed)?;
             let target = match placed.load.as_ref().map(|load| load.service.as_str()) {
                 Some(FIRST_QUERY) => QueryTarget::New,
                 Some(DESCRIBE) => match changed_tables(build.population) {
@@ -51,7 +51,6 @@ pub(super) const ROLES: [RoleSpec; 3] = [
                 },
                 Some(_) | None => QueryTarget::Known,
             };
-            let sessions = servers.into_iter().zip(0..).map(Session::new).collect();
             Ok(Box::new(SqlClient::new(target, operations, sessions)))
         },
     },
@@ -64,15 +63,14 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         grouped: false,
         meaning: "Impala client that creates tables or inserts rows",
         build: |build, placed| {
-            let (service, operations, servers) = threads(&[DDL, INSERT], build, placed)?;
+            let (service, operations, sessions) = threads(&[DDL, INSERT], build, placed)?;
             if placed.load.as_ref().is_some_and(|load| load.service == DDL) {
-                let calls = servers.into_iter().zip(0..).map(Session::new).collect();
-                return Ok(Box::new(TableClient::new(service, operations, calls)));
+                return Ok(Box::new(TableClient::new(service, operations, sessions)));
             }
             if build.population.of_role("namenode").next().is_none() {
                 return Err(format!("{INSERT} needs a namenode"));
             }
-            let calls = servers.into_iter().zip(0..).map(Inserts::new).collect();
+            let calls = sessions.into_iter().map(Inserts::new).collect();
             Ok(Box::new(TableClient::new(service, operations, calls)))
         },
     },
@@ -151,12 +149,12 @@ fn audit(world: &mut World, client: ProcessId) -> bool {
     world.command::<SqlClientAdmin>(client, SqlClientCommand::Audit)
 }
 
-/// Returns a client's service, its operations and each thread's server address.
+/// Returns a client's service, its operations and each thread's session.
 fn threads(
     services: &[&str],
     build: &mut Build<'_>,
     placed: &Placed,
-) -> Result<(ServiceName, Operations, Vec<ProcessId>), String> {
+) -> Result<(ServiceName, Operations, Vec<Session>), String> {
     let Placed { name, role, .. } = placed;
     let load = placed.load.as_ref().ok_or_else(|| format!("{name} requires a load"))?;
     if !services.contains(&load.service.as_str()) || load.fresh {
@@ -168,19 +166,26 @@ fn threads(
     let at = |front| build.population.serving(front, placed.group.as_deref());
     let servers = ENDPOINT_ROLES.into_iter().map(at).find(|servers| !servers.is_empty());
     let servers = servers.ok_or("it requires an impalad; add one to the scenario")?;
-    let servers = servers.into_iter().map(|server| server.process);
+    let servers = Vec::from_iter(servers.into_iter().map(|server| server.process));
     // Each thread has one host in its URL; the threads of all clients are spread over them.
     let clients = build.population.of_role(role);
     let before = clients.take_while(|client| client.process != placed.process).count();
     let service = build.service(&load.service);
     let (operations, threads) = Operations::of(service, placed.role == DDL_CLIENT, load);
-    let threads = threads as usize;
-    let first = match load.arrival {
-        Arrival::Closed { .. } => before * threads,
-        Arrival::Open { .. } => first_server(before, threads, servers.len()),
+    let (first, is_open_loop) = match load.arrival {
+        Arrival::Closed { .. } => (before * threads as usize, false),
+        Arrival::Open { .. } => (first_server(before, threads as usize, servers.len()), true),
     };
-    let spread = servers.cycle().skip(first).take(threads);
-    Ok((service, operations.once_settled(load), spread.collect()))
+    let sessions = (0..threads).map(|thread| {
+        let server = |nth: usize| servers[(first + thread as usize + nth) % servers.len()];
+        // An open loop uses its first idle thread, and a thread whose server refuses connections is
+        // always idle. If it kept that server, it would take every request that the threads before
+        // it are too busy for, although this client's own coordinator is healthy.
+        let is_spare = is_open_loop && 0 < thread;
+        let others = (1..if is_spare { servers.len() } else { 1 }).map(server);
+        Session::new(thread, server(0), others.collect())
+    });
+    Ok((service, operations.once_settled(load), sessions.collect()))
 }
 
 /// The server of an open-loop client's first thread, which sends most of its requests. Clients

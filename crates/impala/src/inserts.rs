@@ -2,7 +2,6 @@
 //! exist.
 
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag};
 use hadr_core::history::HistoryEvent;
 use hadr_hms::api::{HmsRequest, HmsResponse, TableCalls, TableName};
@@ -61,8 +60,8 @@ fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page
 }
 
 impl Inserts {
-    pub(super) fn new(thread: (ProcessId, u32)) -> Inserts {
-        Inserts { session: Session::new(thread), audit: None, result: None }
+    pub(super) const fn new(session: Session) -> Inserts {
+        Inserts { session, audit: None, result: None }
     }
 
     fn on_result(&mut self, result: StatementResult, ctx: &mut Ctx<'_>) {

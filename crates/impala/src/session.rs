@@ -3,6 +3,8 @@
 //! Models a HiveServer2 JDBC client with one host in its URL, no timeout and no retries. Unlike a
 //! real client, it also polls during planning.
 
+use std::collections::VecDeque;
+
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
@@ -22,6 +24,8 @@ pub(super) type StatementResult = Result<Option<HmsResponse>, ()>;
 #[derive(Clone, Debug)]
 pub(super) struct Session {
     server: ProcessId,
+    /// The coordinators to use in turn after a connection fails. Usually there are none.
+    others: VecDeque<ProcessId>,
     count: u64,
     conn: Option<Conn>,
     is_open: bool,
@@ -32,9 +36,10 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub(super) fn new((server, thread): (ProcessId, u32)) -> Session {
+    pub(super) fn new(thread: u32, server: ProcessId, others: VecDeque<ProcessId>) -> Session {
         Session {
             server,
+            others,
             count: 0,
             conn: None,
             is_open: false,
@@ -122,6 +127,9 @@ impl Session {
                     ctx.log_call_error(self.server, error);
                 }
                 (self.conn, self.is_open) = (None, false);
+                if let Some(next) = self.others.pop_front() {
+                    self.others.push_back(std::mem::replace(&mut self.server, next));
+                }
                 self.end(Err(()), ctx);
             }
         }
