@@ -135,6 +135,12 @@ pub const CAUGHT_UP: EventSpec = EventSpec {
     phrase: "started catching up to Metastore event {0} before serving",
     headline: true,
 };
+/// A `SYNC_DDL` statement finished its Metastore call after its catalogd was demoted.
+pub(super) const SYNC_DDL_ON_STANDBY: EventSpec = EventSpec {
+    name: "catalogd/sync-ddl-on-standby",
+    phrase: "holds a SYNC_DDL statement for a topic update, which a standby never sends",
+    headline: true,
+};
 /// A statestored marked a subscriber as failed.
 pub const GONE: EventSpec =
     EventSpec { name: "statestore/gone", phrase: "marked {0p} as failed", headline: true };
@@ -201,7 +207,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala's registry entry.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 15,
+    model_version: 16,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -267,7 +273,7 @@ pub const SYSTEM: System = System {
     marks: &[&[ACTIVE, REMOVED, GOSSIPED, CATALOGD_GONE, CATALOG_ACTIVE, BLACKLISTED]],
     notes: &[
         &[GONE, MISSES, TAKES_OVER, YIELDS, RESET, CAUGHT_UP, BLACKLISTS, CANCELLED],
-        &[WITHOUT_FILE, WITHOUT_PARTITION],
+        &[WITHOUT_FILE, WITHOUT_PARTITION, SYNC_DDL_ON_STANDBY],
         &clients::NOTES,
     ],
     milestones: &[(RESET.event_name(), "metadata reset")],

@@ -23,7 +23,7 @@ use threads::{CLIENT_TIMER_BASE, Threads, Work};
 
 use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService, HAS_CATALOG};
 use super::subscriber::Subscriber;
-use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET};
+use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET, SYNC_DDL_ON_STANDBY};
 use super::topic::Topic;
 use crate::protocol::statestore::bugs::Rules;
 
@@ -163,6 +163,8 @@ impl Catalogd {
                 self.terms += 1;
                 let term = Term(u64::from(ctx.starts()) << 32 | self.terms);
                 self.state = State::Preparing(term);
+                // Their versions belong to the old topic, so the new one cannot confirm them.
+                self.fail_sync_ddl(ctx);
                 ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
                 // Full-catalog coordinators would trust metadata that the reset is about to
                 // replace.
@@ -204,11 +206,18 @@ impl Catalogd {
         let waiting = self.waiting.drain(..).chain(self.fetches.drain(..)).map(|(conn, _)| conn);
         let mut refused: Vec<Conn> = waiting.chain(self.reset_waiters.drain(..)).collect();
         refused.extend(std::mem::take(&mut self.loading).into_values().flatten());
-        if self.options.rules.ends_waiting {
-            refused.extend(self.sync_ddl_waiters.drain(..).map(|(_, conn, _)| conn));
-        }
         for conn in refused {
             ctx.send::<CatalogService>(conn, CatalogMessage::InStandbyMode);
+        }
+        self.fail_sync_ddl(ctx);
+    }
+
+    /// `waitForSyncDdlVersion` fails when the service ID changes, as it does with each role.
+    fn fail_sync_ddl(&mut self, ctx: &mut Ctx<'_>) {
+        if self.options.rules.ends_waiting {
+            for (_, conn, _) in self.sync_ddl_waiters.drain(..) {
+                ctx.send::<CatalogService>(conn, CatalogMessage::InStandbyMode);
+            }
         }
     }
 
@@ -367,6 +376,12 @@ impl Catalogd {
             self.created_during_reset.extend(self.listing.is_some().then_some(name));
         }
         if sync_ddl {
+            // `waitForSyncDdlVersion` notices only role changes after it has started to wait. See
+            // docs/upstream-bugs/impala.md.
+            if self.state == State::Standby {
+                let name = SYNC_DDL_ON_STANDBY.event_name();
+                ctx.record(HistoryEvent::Noted { name, fields: [0; 4] });
+            }
             self.sync_ddl_waiters.push((topic.last(), conn, response));
         } else {
             ctx.send::<CatalogService>(conn, CatalogMessage::Done(topic.reset(), response));
