@@ -12,7 +12,10 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Interface, Port, RpcRole, Slot, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
+
+use crate::system::SILENT_CONNECTION;
 
 /// `kRpcNegotiationTimeoutMs`: the time allowed to connect and negotiate.
 const NEGOTIATION_MAX: SimDuration = SimDuration::from_secs(3);
@@ -22,6 +25,10 @@ const NEGOTIATION_ROUNDS: u8 = 3;
 
 /// `rpc_default_keepalive_time_ms`: the idle timeout.
 const IDLE_MAX: SimDuration = SimDuration::from_secs(65);
+
+/// When Kudu's TCP keepalive gives up on an idle connection. Linux sends no probes while data is
+/// unacknowledged, so a connection that is in use lasts until its retransmissions time out.
+const KEEPALIVE_LIMIT: SimDuration = SimDuration::from_secs(90);
 
 const NEGOTIATION: u32 = 0;
 const CALL: u32 = 1;
@@ -119,6 +126,9 @@ struct Connection<S: Service> {
     /// Calls without a response, including those that timed out.
     unanswered: u32,
     last_response: Monotonic,
+    /// The first timeout since the last response.
+    first_timeout: Option<Monotonic>,
+    is_reported: bool,
 }
 
 impl<S: Service> Connection<S> {
@@ -180,7 +190,15 @@ impl<S: Service> Calls<S> {
             let conn = ctx.connect::<Krpc<S>>(server, port);
             let negotiation = Tag::with(base_kind + NEGOTIATION, server.0.into());
             let timer = Some(ctx.arm(NEGOTIATION_MAX, negotiation));
-            Connection { conn, timer, waiting: Vec::new(), unanswered: 0, last_response: now }
+            Connection {
+                conn,
+                timer,
+                waiting: Vec::new(),
+                unanswered: 0,
+                last_response: now,
+                first_timeout: None,
+                is_reported: false,
+            }
         });
         connection.unanswered += 1;
         let packet = Packet::Call(number, request);
@@ -220,6 +238,21 @@ impl<S: Service> Calls<S> {
         }
     }
 
+    /// `HandleOutboundCallTimeout` fails the call but keeps its connection.
+    fn on_call_timeout(&mut self, number: u32, ctx: &mut Ctx<'_>) {
+        let now = ctx.now().monotonic;
+        if let Some(&(server, _)) = self.open.get(&number)
+            && let Some(connection) = self.connections.get_mut(&server)
+            && KEEPALIVE_LIMIT <= now.since(*connection.first_timeout.get_or_insert(now))
+            && !std::mem::replace(&mut connection.is_reported, true)
+        {
+            let silence = now.since(connection.last_response).as_nanos() / 1_000_000_000;
+            let fields = [server.0.into(), silence, 0, 0];
+            ctx.record(HistoryEvent::Noted { name: SILENT_CONNECTION.event_name(), fields });
+        }
+        self.end(number, Ended::TimedOut, ctx);
+    }
+
     fn on_broken(&mut self, server: ProcessId, ctx: &mut Ctx<'_>) {
         let Some(connection) = self.connections.remove(&server) else { return };
         let was_established = connection.timer.is_none();
@@ -246,6 +279,7 @@ impl<S: Service> Calls<S> {
                 Packet::Reply(number, response) => {
                     connection.unanswered = connection.unanswered.saturating_sub(1);
                     connection.last_response = ctx.now().monotonic;
+                    connection.first_timeout = None;
                     self.end(number, Ended::Answered(response), ctx);
                 }
                 Packet::Call(..) => {}
@@ -274,7 +308,7 @@ impl<S: Service> Calls<S> {
                 }
                 self.on_broken(server, ctx);
             }
-            Some(CALL) => self.end(number, Ended::TimedOut, ctx),
+            Some(CALL) => self.on_call_timeout(number, ctx),
             Some(_) | None => return false,
         }
         true

@@ -76,6 +76,12 @@ pub const ADDS: EventSpec = EventSpec {
 /// Recorded when the master evicts a replica.
 pub const EVICTS: EventSpec =
     EventSpec { name: "kudu/evicts", phrase: "evicted {0p} from tablet {1}", headline: true };
+/// Recorded once per connection, when a call times out long after the last response.
+pub(crate) const SILENT_CONNECTION: EventSpec = EventSpec {
+    name: "kudu/silent-connection",
+    phrase: "keeps using a connection to {0p} that has not responded for {1} s",
+    headline: false,
+};
 
 const SELECTORS: [SelectorSpec; 3] = [
     SelectorSpec {
@@ -114,7 +120,7 @@ const SIZES: [SizeSpec; 2] = [
 /// The registry entry for Kudu.
 pub const SYSTEM: System = System {
     name: "kudu",
-    model_version: 11,
+    model_version: 12,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -154,7 +160,7 @@ pub const SYSTEM: System = System {
     rests_on: &[],
     sizes: &[&SIZES],
     marks: &[&[ELECTED]],
-    notes: &[&[LEADS, ADDS, EVICTS], &clients::EVENTS],
+    notes: &[&[LEADS, ADDS, EVICTS, SILENT_CONNECTION], &clients::EVENTS],
     milestones: &[],
     waits: &[],
     selectors: &[&SELECTORS],
