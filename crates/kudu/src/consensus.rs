@@ -176,7 +176,7 @@ impl Consensus {
             hosted.apply_omitted_heartbeats(ctx);
         }
         let result = action(&mut hosted.replica, ctx.now().monotonic, &mut self.effects);
-        hosted.queue.extend(self.effects.drain(..).map(|effect| (effect, caller)));
+        hosted.enqueue(self.effects.drain(..), caller, ctx);
         self.drain_effects(tablet, ctx);
         Some(result)
     }
@@ -258,6 +258,9 @@ impl Consensus {
         (tablet, from, request): (Tablet, Server, Request<Op>),
         ctx: &mut Ctx<'_>,
     ) {
+        if let Some(hosted) = self.replicas.get_mut(&tablet) {
+            hosted.checks.on_request(from, &request);
+        }
         let known =
             self.with_replica(tablet, Some(caller), ctx, |replica, now, out| match request {
                 Request::Update(update) => replica.on_update_request(from, update, now, out),
@@ -317,6 +320,13 @@ impl Consensus {
             Ended::Answered(_) => RpcFailure::NotReady,
             Ended::Broken(_) | Ended::TimedOut => RpcFailure::Unreachable,
         };
+        if let PendingCall::Update(tablet, from, _) | PendingCall::Vote(tablet, from, _) = pending
+            && let Ended::Answered(ServerResponse::Consensus(response)) = &ended
+            && let Some(hosted) = self.replicas.get_mut(&tablet)
+        {
+            hosted.checks.on_response(from, response);
+        }
+
         match (pending, ended) {
             (
                 PendingCall::Update(tablet, from, _),
@@ -428,12 +438,14 @@ impl Consensus {
         match tag.kind {
             LOGGED => {
                 if let Some(id) = hosted.logging.pop_front() {
+                    hosted.checks.on_logged(id);
                     self.with_replica(tablet, None, ctx, |replica, now, out| {
                         replica.logged(id, now, out)
                     });
                 }
             }
             _ => {
+                hosted.checks.durability.on_synced();
                 hosted.waits_for_disk = false;
                 self.drain_effects(tablet, ctx);
             }

@@ -14,10 +14,12 @@ use hadr_core::engine::random::rng::Purpose;
 use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term};
+use hadr_core::mutation;
 use hadr_raft::{
     Config as Group, Content, Effect, Entry, OpId, PersistentState, Replica, Request, Server, Wait,
 };
 
+use super::action_checks::ActionChecks;
 use super::consensus::{
     ConsensusOptions, FAILURE_DETECTOR, FLUSHED, LOGGED, PEER_HEARTBEAT, ReplicaEvent, SAVED,
     VOTE_TIMEOUT, reply, server,
@@ -87,6 +89,7 @@ pub(super) enum HostAction {
 #[derive(Clone)]
 pub(super) struct HostedReplica {
     pub(super) replica: Replica<Op>,
+    pub(super) checks: ActionChecks,
     tablet: Tablet,
     resource: ResourceName,
     /// Pending effects, each with the call that caused it.
@@ -159,8 +162,10 @@ impl HostedReplica {
                 state.config = group.clone();
             }
         }
+        let replica = Replica::new((server(ctx.me()), options.settings), state, log, committed);
         let hosted = HostedReplica {
-            replica: Replica::new((server(ctx.me()), options.settings), state, log, committed),
+            checks: ActionChecks::new(server(ctx.me()), &replica),
+            replica,
             tablet,
             resource: options.resources[tablet as usize],
             queue: VecDeque::new(),
@@ -246,6 +251,19 @@ impl HostedReplica {
         ctx.arm(uniform(wait.least, wait.most, random), tag)
     }
 
+    /// Checks and queues the effects of one step of the replica.
+    pub(super) fn enqueue(
+        &mut self,
+        effects: impl IntoIterator<Item = Effect<Op>>,
+        caller: Option<Caller>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        for effect in effects {
+            ctx.check(self.checks.on_effect(&effect, &self.replica));
+            self.queue.push_back((effect, caller));
+        }
+    }
+
     /// Executes the next effect. Returns `None` if the queue is empty or blocked on the disk.
     pub(super) fn execute_next(
         &mut self,
@@ -256,17 +274,27 @@ impl HostedReplica {
             return None;
         }
         let (effect, caller) = self.queue.pop_front()?;
+        if let Effect::Save(state) = &effect {
+            self.checks.durability.on_state_written(state.term, state.vote);
+        }
+
         match effect {
             Effect::Save(state) if options.syncs_log || options.syncs_votes => {
+                self.checks.durability.on_sync_needed();
                 self.waits_for_disk = true;
                 ctx.replace(cmeta(self.tablet), Meta(state), self.tag(SAVED));
             }
             Effect::Save(state) => ctx.overwrite(cmeta(self.tablet), Meta(state)),
             Effect::Append(entries) => {
+                // A leader's own entries have no caller, and are synced in the background.
+                if options.syncs_log && caller.is_some() {
+                    self.checks.durability.on_sync_needed();
+                }
                 let records: Vec<_> = entries.into_iter().map(WalRecord::Replicate).collect();
                 ctx.append_all(wal(self.tablet), &records);
             }
-            Effect::Flush if options.syncs_log => {
+            // The leader counts this replica's response as a copy that survives a power loss.
+            Effect::Flush if mutation!("kudu/respond-before-sync", options.syncs_log, false) => {
                 self.waits_for_disk = true;
                 ctx.sync(wal(self.tablet), self.tag(FLUSHED));
             }
@@ -275,13 +303,15 @@ impl HostedReplica {
                 ctx.sync(wal(self.tablet), self.tag(LOGGED));
             }
             Effect::Log(id) => {
+                self.checks.on_logged(id);
                 let mut out = Vec::new();
                 self.replica.logged(id, ctx.now().monotonic, &mut out);
-                self.queue.extend(out.into_iter().map(|effect| (effect, None)));
+                self.enqueue(out, None, ctx);
             }
             Effect::Ask(to, request) => return Some(HostAction::Send(to, request)),
             Effect::Copy(to) => return Some(HostAction::Copy(to)),
             Effect::Answer(response) => {
+                ctx.check(self.checks.durability.may_send(&response));
                 if let Some(caller) = caller {
                     reply(caller, ServerResponse::Consensus(response), ctx);
                 }

@@ -3,6 +3,7 @@
 //! Follows Kudu 1.18 (22028a2); see docs/systems/kudu.md. Raft is in `hadr_raft` and leader
 //! lookup in `client_lib`.
 
+mod action_checks;
 pub mod api;
 mod backup;
 mod catalog;

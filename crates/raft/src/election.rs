@@ -8,6 +8,7 @@
 //! `leader_election.cc`. Leadership transfer and voting by removed replicas are not modelled.
 
 use hadr_core::engine::time::Monotonic;
+use hadr_core::mutation;
 
 use super::messages::{Ballot, Effect, Request, Response, Vote};
 use super::replica::{Effects, Replica};
@@ -86,10 +87,11 @@ impl<C: Clone> Replica<C> {
 
         // Two majorities share a voter, so one vote per term allows only one leader (Raft §5.2).
         if let Some(vote) = self.persistent.vote.filter(|_| ballot.term == term) {
-            return out.push(respond(vote == from, Some(term)));
+            return out.push(respond(mutation!("raft/vote-twice", vote == from, true), Some(term)));
         }
 
-        let is_behind = self.settings.rules.compares_logs && last < self.last();
+        let is_behind = self.settings.rules.compares_logs
+            && mutation!("raft/vote-for-older-log", last < self.last(), false);
         if !ballot.is_trial && term < ballot.term {
             self.advance_term(ballot.term, is_behind, out);
         }
@@ -162,7 +164,8 @@ impl<C: Clone> Replica<C> {
         let Some(Election { pending, yes, no, .. }) = &self.election else { return };
         let voters = pending.len() + yes + no;
         let majority = voters / 2 + 1;
-        if majority <= *yes {
+        // Only a majority is sure to include a voter that has every committed entry.
+        if mutation!("raft/elect-without-majority", majority, majority - 1) <= *yes {
             self.finish_election(true, now, out);
         } else if voters - majority < *no {
             self.finish_election(false, now, out);

@@ -23,7 +23,7 @@ impl<C: Clone> Replica<C> {
         let (before, entries) = self.deduplicate(update.before, update.entries);
 
         // A deposed leader must not change the log. The response makes it step down (Raft §5.1).
-        if epoch.term < self.persistent.term {
+        if mutation!("raft/accept-old-leader", epoch.term < self.persistent.term, false) {
             return self.respond(epoch, UpdateStatus::OldTerm, out);
         }
         if self.persistent.term < epoch.term {

@@ -210,8 +210,10 @@ impl<C: Clone> Replica<C> {
         let mut match_indices: Vec<u64> = healthy.map(|peer| peer.received.index).collect();
         match_indices.push(state.logged.index);
         match_indices.sort_unstable_by_key(|index| std::cmp::Reverse(*index));
-        let Some(reached) = match_indices.get(config.majority() - 1).copied() else { return };
-        let is_current_term = state.first <= reached || !self.settings.rules.commits_own_term_alone;
+        let copies = mutation!("raft/commit-without-majority", config.majority(), 1);
+        let Some(reached) = match_indices.get(copies - 1).copied() else { return };
+        let is_current_term = mutation!("raft/commit-old-term", state.first <= reached, true)
+            || !self.settings.rules.commits_own_term_alone;
         if is_current_term && self.committed < reached {
             self.commit(reached, out);
             self.signal(now, out);

@@ -4,10 +4,12 @@
 //! Follows Ongaro and Ousterhout (ATC 2014) and Kudu `src/kudu/consensus` (22028a2). See
 //! docs/systems/kudu.md. `ticked` drives the same replica with etcd's timers and messages.
 
+mod action_checks;
 mod compat;
 mod config_change;
 mod election;
 mod follower;
+pub mod internal;
 mod leader;
 mod messages;
 mod omitted_heartbeats;

@@ -7,9 +7,11 @@ use std::sync::Arc;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, DiskOutcome, Input, Purpose, SimDuration, Tag};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Role, Term};
+use hadr_core::mutation;
 use hadr_raft::ticked::{ActionChecks, Message, Node, Output};
 use hadr_raft::{Content, Entry, OpId, Server};
 
+use super::action_checks::PeerChecks;
 use super::peers::{PEER_PORT, PeerMessage, Peers};
 use super::requests::Requests;
 use super::wal::{self, Proposal, WAL, WalRecord};
@@ -29,6 +31,7 @@ pub(super) struct Member {
     pub(super) leader_changes: u64,
     peers: Peers,
     checks: ActionChecks,
+    peer_checks: PeerChecks,
     /// The outputs that wait for the fsync in progress, if there is one.
     syncing: Option<Vec<Output<Proposal>>>,
     is_tick_due: bool,
@@ -60,6 +63,7 @@ impl Member {
         ctx.arm(options.heartbeat, Tag::new(TICK));
         Member {
             options,
+            peer_checks: PeerChecks::new(Server(ctx.me().0), replica),
             node,
             requests,
             leader_changes: 0,
@@ -94,6 +98,7 @@ impl Member {
                 return ctx.exit("failed to save Raft hard state and entries");
             }
             Input::Disk(_, DiskOutcome::Done) => {
+                self.peer_checks.durability.on_synced();
                 self.syncing.take().into_iter().flatten().for_each(|it| self.execute(it, ctx));
             }
             Input::Admin(slot) => ctx.discard(slot),
@@ -112,11 +117,19 @@ impl Member {
 
     fn tick(&mut self, ctx: &mut Ctx<'_>) {
         self.ticks += 1;
+        let earlier = self.node.outputs.len();
         self.node.tick(|| ctx.random(ELECTION_TIMEOUT, self.ticks).first());
+        self.check_outputs(earlier, ctx);
         self.ticks_without_leader = self.leader.map_or(self.ticks_without_leader + 1, |_| 0);
         if NO_LEADER_MAX * self.options.raft.election_ticks <= self.ticks_without_leader {
             self.requests.store.cancel_watches::<Etcd>(ctx);
         }
+    }
+
+    /// Checks the outputs that follow the first `earlier` ones.
+    fn check_outputs(&mut self, earlier: usize, ctx: &mut Ctx<'_>) {
+        let last = self.node.replica().last();
+        ctx.check(self.peer_checks.on_outputs(&self.node.outputs[earlier..], last));
     }
 
     fn observe_leader(&mut self, ctx: &mut Ctx<'_>) {
@@ -137,7 +150,10 @@ impl Member {
             match message {
                 PeerMessage::Raft(message) => {
                     self.checks.on_message(from, &message);
+                    self.peer_checks.on_message(&message);
+                    let earlier = self.node.outputs.len();
                     self.node.step(Server(from.0), message);
+                    self.check_outputs(earlier, ctx);
                 }
                 // With its votes forgotten, it could help to elect a leader that lacks entries.
                 PeerMessage::Members { is_bootstrapped: true }
@@ -161,7 +177,11 @@ impl Member {
                 matches!(output, Output::Send(_, Message::Append(_) | Message::Heartbeat { .. }));
             // A vote or acknowledgement promises that its state survives a restart.
             let waits = matches!(output, Output::Send(..) | Output::Log(_)) && !is_from_leader;
-            match self.syncing.as_mut().filter(|_| waits) {
+            match self
+                .syncing
+                .as_mut()
+                .filter(|_| mutation!("etcd/respond-before-sync", waits, false))
+            {
                 Some(waiting) => waiting.push(output),
                 None => self.execute(output, ctx),
             }
@@ -175,10 +195,13 @@ impl Member {
         match output {
             Output::HardState(term, vote) => {
                 ctx.append(WAL, WalRecord::HardState(term, vote));
+                self.peer_checks.durability.on_state_written(term, vote);
+                self.peer_checks.durability.on_sync_needed();
                 self.syncing.get_or_insert_default();
             }
             Output::Append(entries) => {
                 entries.into_iter().for_each(|entry| ctx.append(WAL, WalRecord::Entry(entry)));
+                self.peer_checks.durability.on_sync_needed();
                 self.syncing.get_or_insert_default();
             }
             Output::Log(id) => {
@@ -186,6 +209,7 @@ impl Member {
                 self.node.logged(id);
             }
             Output::Send(to, message) => {
+                ctx.check(self.peer_checks.may_send(&message));
                 self.peers.send(ProcessId(to.0), PeerMessage::Raft(message), ctx)
             }
             Output::Commit(entry) => self.on_commit(&entry, ctx),

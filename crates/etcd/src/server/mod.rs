@@ -1,5 +1,6 @@
 //! The etcd server process: its options, start-up, timers and metrics.
 
+mod action_checks;
 mod member;
 mod peers;
 mod requests;

@@ -12,7 +12,7 @@ use hadr_raft::ticked::{Message, Node};
 use hadr_raft::{Content, Entry, Server};
 
 use super::wal::Proposal;
-use super::{READ_RETRY, REQUEST_TIMEOUT};
+use super::{READ_RETRY, REQUEST_TIMEOUT, action_checks};
 use crate::api::{Caller, Error, Etcd, Http2, KeyRange, Request, Response, Service, Txn};
 use crate::store::Store;
 
@@ -124,6 +124,9 @@ impl Requests {
 
     pub(super) fn finish_reads(&mut self, result: Result<(), Error>, ctx: &mut Ctx<'_>) {
         let Some(batch) = self.batch.take() else { return };
+        if result.is_ok() {
+            ctx.check(action_checks::may_serve_read(batch.index, self.applied));
+        }
         ctx.cancel(batch.timeout);
         ctx.cancel(batch.retry);
         for (caller, range) in batch.reads {

@@ -1,5 +1,6 @@
 //! Bounded explicit-state model checking of Raft, in the style of TLC.
 
+mod rules;
 mod safety;
 mod world;
 
