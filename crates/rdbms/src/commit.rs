@@ -10,11 +10,13 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, Tag, Timer};
 use hadr_core::history::{HistoryEvent, Position, Term};
+use hadr_core::mutation;
 
 use super::api::{MySql, Packet, Reply, Row, Transaction};
 use super::postgres::Postgres;
 use super::server::{BINLOG, FLUSHED, Node, Options, SEMI_SYNC};
 use super::system;
+use crate::action_checks::server::{CommitChecks, may_commit};
 use crate::protocol::semi_sync::SemiSync;
 use crate::protocol::store::Trx;
 
@@ -42,6 +44,7 @@ pub(super) struct Commits {
     semi_sync_timer: Timer,
     /// The transactions covered by the current fsync.
     batch: Vec<Transaction>,
+    checks: CommitChecks,
 }
 
 impl Commits {
@@ -54,6 +57,7 @@ impl Commits {
             semi_sync: SemiSync::new(enabled, timeout, last),
             semi_sync_timer: Timer::NONE,
             batch: Vec::new(),
+            checks: CommitChecks::default(),
         }
     }
 
@@ -90,8 +94,9 @@ pub(super) fn write(batch: &[Transaction], done: u32, ctx: &mut Ctx<'_>) {
 
 impl Node {
     pub(super) fn commit(&mut self, conn: Option<Conn>, trx: Trx, ctx: &mut Ctx<'_>) {
+        ctx.check(may_commit(self.writable));
         let changes = self.store.changes(trx).into();
-        let committing = PendingCommit { conn, trx, is_visible: false };
+        let mut committing = PendingCommit { conn, trx, is_visible: false };
         if self.group.is_some() {
             return self.order(committing, changes, ctx);
         }
@@ -102,6 +107,11 @@ impl Node {
                 self.schedule_wal_writer(ctx);
             }
             return self.commits.queue.push_back((None, changes));
+        }
+        // The reply waits for the flush, or a power loss could undo an acknowledged commit.
+        if mutation!("rdbms/confirm-before-flush") {
+            let position = self.last + 1 + self.commits.queue.len() as u64;
+            self.confirm(committing.conn.take(), position, ctx);
         }
         self.log(Some(committing), changes, ctx);
     }
@@ -139,6 +149,9 @@ impl Node {
     pub(super) fn on_flushed(&mut self, ctx: &mut Ctx<'_>) {
         ctx.tracepoint(system::FLUSHED.tracepoint());
         let batch = std::mem::take(&mut self.commits.batch);
+        if let Some(last) = batch.last() {
+            self.commits.checks.on_flushed(last.position);
+        }
         self.on_logged(&batch, ctx);
         let now = ctx.now().monotonic;
         for (position, committing) in std::mem::take(&mut self.commits.flushing) {
@@ -183,6 +196,7 @@ impl Node {
 
     /// Handles a replica's acknowledgement up to `position`.
     pub(super) fn on_ack(&mut self, position: u64, ctx: &mut Ctx<'_>) {
+        self.commits.checks.on_ack(position, self.last);
         let was_active = self.commits.semi_sync.is_active();
         let released = self.commits.semi_sync.received(position);
         if !was_active && self.commits.semi_sync.is_active() {
@@ -197,12 +211,14 @@ impl Node {
 
     /// After promotion, semi-sync stays off until a replica has caught up.
     pub(super) fn suspend_semi_sync(&mut self, ctx: &mut Ctx<'_>) {
+        self.commits.checks.on_suspended();
         let released = self.commits.semi_sync.switch_off();
         self.complete_commits(released, ctx);
     }
 
     /// Falls back to asynchronous replication.
     pub(super) fn on_semi_sync_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        self.commits.checks.on_suspended();
         let released = self.commits.semi_sync.switch_off();
         ctx.record(HistoryEvent::Noted { name: system::SEMI_SYNC.event_name(), fields: [0; 4] });
         self.complete_commits(released, ctx);
@@ -221,6 +237,13 @@ impl Node {
     /// Acknowledges a commit if its client is still connected.
     fn confirm(&mut self, conn: Option<Conn>, position: u64, ctx: &mut Ctx<'_>) {
         if conn.is_some_and(|conn| self.sessions.contains_key(&conn)) {
+            if !self.postgres.as_ref().is_some_and(Postgres::is_async_commit) {
+                ctx.check(self.commits.checks.may_confirm(position, self.options.semi_sync.0));
+            }
+            if let Some(postgres) = &self.postgres {
+                ctx.check(postgres.check.may_confirm(position));
+            }
+
             let (resource, term) = (self.options.resource, Term(self.term));
             ctx.record(HistoryEvent::RoleWrote { resource, term, position: Position(position) });
             self.reply(conn, Reply::Done, ctx);

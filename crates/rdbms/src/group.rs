@@ -21,6 +21,7 @@ use super::keys;
 use super::server::{BINLOG, FORCED, GROUP_JOIN, GROUP_TICK, Node};
 use super::system::{EXPELLED, VIEW};
 use super::xcom::{Envelope, Payload, XCOM_PORT, XCom};
+use crate::action_checks::group::ActionChecks;
 use crate::protocol::group::member::{GroupOptions, Member};
 use crate::protocol::group::{Effect, Effects, Entry, MemberId, MemberInfo, Message, View};
 use crate::protocol::store::Trx;
@@ -99,6 +100,7 @@ pub(super) struct Group {
     inbound: Vec<Conn>,
     /// Local transactions awaiting a decision, in proposal order.
     ordered: VecDeque<PendingCommit>,
+    checks: ActionChecks,
 }
 
 impl Node {
@@ -122,6 +124,7 @@ impl Node {
             Entry::Transaction(MemberId::default(), Payload { term, changes })
         };
         let log = log.map_or(Vec::new(), |log| log.iter().map(old).collect());
+        let checks = ActionChecks::new(log.len());
         let member = Member::new(info, log, settings.options, ctx.now().monotonic);
         self.group = Some(Group {
             member,
@@ -129,6 +132,7 @@ impl Node {
             links: OrdMap::new(),
             inbound: Vec::new(),
             ordered: VecDeque::new(),
+            checks,
         });
         ctx.arm(TICK_PERIOD, Tag::new(GROUP_TICK));
         if server == 0 && ctx.starts() == 1 {
@@ -151,6 +155,7 @@ impl Node {
         let Some(group) = &mut self.group else { return };
         group.membership = Membership::Initial; // also leaves `offline_mode`
         let number = group.member.view().map_or(self.term, |view| view.number.into()) + 1;
+        group.checks.on_bootstrap();
         let effects = group.member.bootstrap(u32::try_from(number).expect("the index fits in u32"));
         self.apply_group_effects(effects, ctx);
     }
@@ -259,9 +264,11 @@ impl Node {
             }
             ConnEvent::Message(slot) => {
                 let Envelope { from, to, last, message } = ctx.take::<XCom>(slot);
-                let is_refused = matches!(message, Message::Join(..)) && self.is_errant(last, ctx);
+                let is_refused = matches!(message, Message::Join(..))
+                    && mutation!("rdbms/admit-errant-member", self.is_errant(last, ctx), false);
                 let Some(group) = self.group.as_mut().filter(|_| !is_refused) else { return };
                 if to.life == 0 || to == group.member.name() {
+                    group.checks.on_message(from, &message);
                     let effects = group.member.on_message(from, message, ctx.now().monotonic);
                     self.apply_group_effects(effects, ctx);
                 }
@@ -312,6 +319,9 @@ impl Node {
     }
 
     fn apply_group_effects(&mut self, effects: Effects<Payload>, ctx: &mut Ctx<'_>) {
+        if let Some(group) = &mut self.group {
+            ctx.check(group.checks.on_effects(&effects));
+        }
         for effect in effects {
             match effect {
                 Effect::Send(to, message) => self.send_to_member(to, message, ctx),
@@ -365,6 +375,7 @@ impl Node {
         if let Some(group) = &mut self.group {
             group.member = group.member.clone().next_incarnation(ctx.now().monotonic);
             group.membership = Membership::Expelled { tries: 0 };
+            group.checks.on_expelled();
             ctx.arm(PLUGIN_RESTART_TIME, Tag::new(GROUP_JOIN));
         }
     }

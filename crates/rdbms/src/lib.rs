@@ -3,6 +3,7 @@
 //! The server follows MariaDB 10.11 and MySQL 8.0 with row-based binlog and GTIDs, and has a
 //! PostgreSQL mode.
 
+mod action_checks;
 pub mod api;
 mod archive;
 mod backup;

@@ -21,6 +21,7 @@ use super::api::{Reply, Statement, Status};
 use super::instances::{Instances, QueryResult};
 use super::keys;
 use super::system::{DEAD_PRIMARY, PROMOTES};
+use crate::action_checks::orchestrator::ActionChecks;
 
 const POLL: u32 = 1;
 const QUERY_TIMEOUT: u32 = 2;
@@ -71,6 +72,7 @@ pub(super) struct Orchestrator {
     /// The server being promoted and the one it replaces, until the former reports that it is
     /// writable.
     promoting: Option<(usize, usize)>,
+    checks: ActionChecks,
 }
 
 /// Orchestrator's `topology_recovery` table: the wall-clock start of the last recovery and the
@@ -107,6 +109,7 @@ impl Orchestrator {
             states: states.collect(),
             instances,
             promoting: None,
+            checks: ActionChecks::default(),
         }
     }
 
@@ -127,6 +130,7 @@ impl Orchestrator {
             Some(Reply::Status(status)) => Some(status),
             Some(_) | None => None,
         };
+        self.checks.on_poll(self.instances.process(at), state.status.as_ref());
         let promoting = self.promoting.filter(|(promoted, _)| *promoted == at);
         let Some(Status { writable, .. }) = state.status else {
             if let Some((_, dead)) = promoting {
@@ -218,8 +222,10 @@ impl Orchestrator {
             false
         );
         let unreachable = self.unreachable_primaries(last.map(|Recovery(_, replaced)| *replaced));
-        let (connected, dead): (Vec<_>, Vec<_>) =
-            unreachable.into_iter().partition(|at| self.has_connected_replica(*at));
+        // A primary that only Orchestrator has lost still serves its clients.
+        let (connected, dead): (Vec<_>, Vec<_>) = unreachable.into_iter().partition(|at| {
+            mutation!("rdbms/orchestrator-ignores-replicas", self.has_connected_replica(*at), false)
+        });
         let reason =
             if is_blocked { BLOCKED } else { REPLICA_CONNECTED * u64::from(!connected.is_empty()) };
         ctx.arm(ANALYSIS_PERIOD, Tag::with(ANALYSIS, reason));
@@ -247,8 +253,19 @@ impl Orchestrator {
             if self.waits_for_relay_log { status.received } else { status.applied }
         };
         let candidates = replicas.iter().filter(|(at, _)| !self.states[*at].is_dump);
-        let best = candidates.max_by_key(|(at, status)| (position(status), usize::MAX - at));
+        // With semi-sync, only the most advanced replica is sure to have every acknowledged commit.
+        let rank = |status| mutation!("rdbms/orchestrator-ignores-positions", position(status), 0);
+        let best = candidates.max_by_key(|(at, status)| (rank(status), usize::MAX - at));
         let Some((best, _)) = best.copied() else { return };
+
+        let [chosen, old] = [best, dead].map(|at| self.instances.process(at));
+        ctx.check(self.checks.may_declare_dead(old));
+        ctx.check(self.checks.may_promote(chosen, old, |server, status| {
+            let mut states = (0..).zip(&self.states);
+            let is_dump = states.any(|(at, it)| it.is_dump && self.instances.process(at) == server);
+            (!is_dump).then(|| position(status))
+        }));
+
         let event = |name: EventSpec, at| {
             let fields = [u64::from(self.instances.process(at).0), 0, 0, 0];
             HistoryEvent::Noted { name: name.event_name(), fields }
@@ -283,6 +300,7 @@ impl Process for Orchestrator {
                     self.poll_server(at, ctx);
                 } else if kind == LATE {
                     self.states[at].status = None;
+                    self.checks.on_poll(self.instances.process(at), None);
                 } else if let Some(result) = self.instances.on_timeout(at, ctx) {
                     self.on_reply(result, ctx);
                 }

@@ -15,6 +15,7 @@ use hadr_core::history::{ContentHash, HistoryEvent, Position};
 use super::api::{MySql, Packet, Row, SyncStandbys, Transaction};
 use super::postgres_keys as keys;
 use super::server::{BINLOG, Node, RECEIVED, STANDBY_TIMEOUT, WRITER};
+use crate::action_checks::server::StandbyCheck;
 use crate::protocol::rules::Rules;
 use crate::protocol::standbys::{Level, Standby, StandbyNames, StandbyProgress, Standbys};
 
@@ -70,13 +71,15 @@ pub(super) struct Postgres {
     pub(super) flushed: u64,
     /// When the cache will be warm.
     cold_until: Monotonic,
+    pub(super) check: StandbyCheck,
 }
 
 impl Postgres {
     pub(super) fn new(settings: PostgresSettings, last: u64) -> Postgres {
         let standbys = Standbys::new(settings.level, settings.standby_names.clone());
         let cold_until = Monotonic::default();
-        Postgres { settings, standbys, senders: OrdMap::new(), flushed: last, cold_until }
+        let check = StandbyCheck::new(settings.level, settings.standby_names.count());
+        Postgres { settings, standbys, senders: OrdMap::new(), flushed: last, cold_until, check }
     }
 
     /// Whether the server checks its replicas for divergence.
@@ -176,6 +179,7 @@ impl Node {
             return;
         }
         postgres.senders.insert(conn, (standby, ctx.now().monotonic));
+        postgres.check.on_progress(standby, progress);
         let released = postgres.standbys.on_progress(standby, progress);
         self.complete_commits(released, ctx);
     }
@@ -217,6 +221,7 @@ impl Node {
     /// Sets `synchronous_standby_names` on behalf of Patroni.
     pub(super) fn set_standby_names(&mut self, names: SyncStandbys, ctx: &mut Ctx<'_>) {
         let Some(postgres) = &mut self.postgres else { return };
+        postgres.check.on_names(names);
         let standby_names = match names {
             SyncStandbys::Nobody => StandbyNames::NONE,
             SyncStandbys::Anybody => StandbyNames::ANY_ONE,

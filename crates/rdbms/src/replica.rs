@@ -20,6 +20,7 @@ use super::commit::write;
 use super::postgres::{Postgres, STATUS_INTERVAL};
 use super::server::{APPLIED, APPLY, BINLOG, HEARTBEAT, Node, SOURCE};
 use super::system;
+use crate::action_checks::server::may_stream;
 
 const FIRST_COPY: Purpose = Purpose::named("database/first-copy");
 const APPLY_WORK: Purpose = Purpose::named("mysqld/apply-work");
@@ -286,6 +287,11 @@ impl Node {
     }
 
     pub(super) fn apply_next(&mut self, ctx: &mut Ctx<'_>) {
+        // A promotion waits for the relay log, which may hold acknowledged transactions.
+        if mutation!("rdbms/promote-before-apply") && std::mem::take(&mut self.replica.promoted) {
+            self.take_over(ctx);
+        }
+
         let next = self.replica.relay.front();
         let is_flushed = |next: &Transaction| {
             self.postgres.as_ref().is_none_or(|postgres| next.position <= postgres.flushed)
@@ -365,9 +371,16 @@ impl Node {
         }
         let (log, common) = Node::log_after((after, term), ctx);
         let compares = self.postgres.as_ref().is_none_or(Postgres::compares_histories);
-        if let Some(common) = common.filter(|_| compares) {
+        // A replica that kept transactions of a lost primary would differ from this server forever.
+        if let Some(common) =
+            common.filter(|_| mutation!("rdbms/stream-to-diverged-replica", compares, false))
+        {
             return ctx.send::<MySql>(conn, Packet::Diverged(common));
         }
+        let own = ctx.records::<Transaction>(BINLOG);
+        let own = own.and_then(|own| own.iter().rev().find(|event| event.position == after));
+        ctx.check(may_stream(after, term, own));
+
         self.dumps.push(conn);
         for event in log {
             ctx.send::<MySql>(conn, Packet::Event(event));

@@ -16,6 +16,7 @@ use super::binlog::Binlog;
 use super::commit::Commits;
 use super::server::{BINLOG, Node, Options, ROLE_STATE_WRITTEN};
 use super::system;
+use crate::action_checks::server::may_take_over;
 use crate::protocol::store::Store;
 
 const ROLE_STATE: FileName = FileName("standing", 0);
@@ -102,6 +103,7 @@ impl Node {
 
     /// Completes a promotion once the relay log is applied.
     pub(super) fn take_over(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.check(may_take_over(self.received(), self.last));
         let (resource, term) = (self.options.resource, Term(self.term));
         ctx.record(HistoryEvent::RoleLost { resource, role: Role::Standby, term });
         if self.group.is_none() {
@@ -136,8 +138,9 @@ impl Node {
         }
     }
 
-    pub(super) const fn accepts_writes(&self) -> bool {
-        self.writable && !self.role_state.is_demoting
+    pub(super) fn accepts_writes(&self) -> bool {
+        mutation!("rdbms/replica-accepts-writes", self.writable, true)
+            && !self.role_state.is_demoting
     }
 
     /// Completes a demotion once in-flight commits have finished.

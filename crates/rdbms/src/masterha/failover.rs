@@ -10,6 +10,7 @@ use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::{SimDuration, Wall};
 use hadr_core::history::HistoryEvent;
 use hadr_core::model::EventSpec;
+use hadr_core::mutation;
 
 use super::super::api::{Statement, Transaction};
 use super::super::system::{DEAD_PRIMARY, PROMOTES};
@@ -100,6 +101,7 @@ impl Masterha {
                 return ctx.exit("failover aborted: the previous failover was too recent");
             }
         }
+        ctx.check(self.action_checks.may_declare_dead(self.options.secondary.len()));
         self.record(DEAD_PRIMARY, self.primary, ctx);
         self.shut_down(ctx);
     }
@@ -107,7 +109,8 @@ impl Masterha {
     /// Phase 2: fences the primary over SSH, or through its management controller if SSH fails.
     fn shut_down(&mut self, ctx: &mut Ctx<'_>) {
         self.stage = Stage::Fencing;
-        if !self.options.shuts_down {
+        // An unresponsive primary may still be running, and would accept writes when it returns.
+        if !mutation!("rdbms/mha-skips-fencing", self.options.shuts_down, false) {
             self.compare(ctx);
         } else if self.checks.ssh == Some(true) {
             self.shells.run(self.options.servers[self.primary].node, Script::KillServer, ctx);
@@ -128,6 +131,7 @@ impl Masterha {
 
     pub(super) fn cut_power(&mut self, ctx: &mut Ctx<'_>) {
         ctx.cut_power(self.options.servers[self.primary].process);
+        self.action_checks.on_fenced();
         self.compare(ctx);
     }
 
@@ -168,7 +172,10 @@ impl Masterha {
             return ctx.exit("failover aborted: no replica is eligible for promotion");
         };
         let latest = (0..others.len()).max_by_key(|index| (others[*index].1, usize::MAX - index));
-        let latest = latest.filter(|latest| others[next].1 < others[*latest].1);
+        // A `candidate_master` is preferred even if it lacks acknowledged transactions.
+        let latest = latest.filter(|latest| {
+            mutation!("rdbms/mha-skips-catch-up", others[next].1 < others[*latest].1, false)
+        });
         let next = received[next].0;
         match latest {
             Some(latest) => self.catch_up(next, received[latest].0, ctx),
@@ -196,6 +203,10 @@ impl Masterha {
 
     /// Phase 3.5: applies the saved transactions and promotes.
     fn promote(&mut self, next: usize, ctx: &mut Ctx<'_>) {
+        let own = self.status(next).map(|status| status.received);
+        let is_behind = self.received().iter().any(|(_, (_, received))| own < *received);
+        ctx.check(self.action_checks.may_promote(self.options.shuts_down, is_behind));
+
         self.stage = Stage::Promoting(next);
         self.record(PROMOTES, next, ctx);
         let rescued = std::mem::take(&mut self.rescued);

@@ -21,6 +21,7 @@ use node::{Exit, Script, ScriptResult, SshSessions};
 use super::api::{Reply, Row, Statement, Status, Transaction};
 use super::instances::{Instances, QueryResult};
 use super::masterha_keys as keys;
+use crate::action_checks::masterha::ActionChecks;
 use crate::protocol::masterha::{Health, ServerOptions};
 
 const PING: u32 = 1;
@@ -175,6 +176,7 @@ pub(super) struct Masterha {
     replies: Vec<Option<Reply>>,
     /// Unreplicated transactions saved from the dead primary's binlog.
     rescued: Vec<Transaction>,
+    action_checks: ActionChecks,
 }
 
 impl Masterha {
@@ -193,6 +195,7 @@ impl Masterha {
             awaited: OrdSet::new(),
             replies: vec![None; options.servers.len()],
             rescued: Vec::new(),
+            action_checks: ActionChecks::default(),
             options: Arc::new(options),
         }
     }
@@ -267,6 +270,7 @@ impl Masterha {
             if self.options.ping == Ping::Insert && !std::mem::replace(&mut self.is_put, true) {
                 return self.instances.query(self.primary, Statement::Commit, ctx);
             }
+            self.action_checks.on_probe(false);
             self.health.record_success();
             self.reset_checks(ctx);
             return self.sleep(ctx);
@@ -335,6 +339,17 @@ impl Masterha {
     }
 
     fn on_script_result(&mut self, (script, exit): ScriptResult, ctx: &mut Ctx<'_>) {
+        match script {
+            Script::SecondaryCheck(_) => self.action_checks.on_probe(exit == Some(Exit::Zero)),
+            Script::KillServer if exit.is_some() => self.action_checks.on_fenced(),
+            Script::SaveBinlog(server, _)
+                if server != self.options.servers[self.primary].process =>
+            {
+                self.action_checks.on_replica_log_read()
+            }
+            Script::Noop | Script::KillServer | Script::SaveBinlog(..) => {}
+        }
+
         match (script, exit) {
             (Script::Noop, exit) => {
                 self.checks.ssh = Some(exit.is_some());

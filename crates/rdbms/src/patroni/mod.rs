@@ -18,6 +18,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
+use hadr_core::mutation;
 use hadr_zookeeper::client_lib::wire::{
     WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeMode, ZnodePath,
 };
@@ -31,6 +32,7 @@ use self::rest_server::{LocalRole, RestServer};
 use self::wire::RestMessage;
 use super::api::{MYSQL_PORT, MySql, Packet, Reply, Statement, SyncStandbys};
 use super::system::{DEMOTES, KEEPS_PRIMARY, LOCKED, START_TIMED_OUT};
+use crate::action_checks::patroni::{self as action_checks, ActionChecks};
 use crate::protocol::patroni::{
     Action, ClusterState, Server, SyncState, decide, is_failover_possible, pick_standby,
 };
@@ -103,6 +105,7 @@ pub(super) struct Patroni {
     sync_standby: Option<Standby>,
     /// A status query is checking whether that standby has caught up.
     is_checking_sync: bool,
+    checks: ActionChecks,
 }
 
 impl Patroni {
@@ -133,6 +136,7 @@ impl Patroni {
             last: 0,
             sync_standby: None,
             is_checking_sync: false,
+            checks: ActionChecks::default(),
         }
     }
 
@@ -159,6 +163,7 @@ impl Patroni {
     }
 
     fn end_cycle(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.check(self.checks.may_end_cycle());
         self.pending = Pending::Nothing;
         ctx.cancel(self.timeout);
         let took = ctx.now().monotonic.since(self.cycle_started);
@@ -197,6 +202,7 @@ impl Patroni {
         if key == LEADER {
             // Patroni finishes starting only once it has reached the DCS.
             self.rest_server.listen(ctx);
+            self.checks.on_lock(found == Some((self.me().into(), self.zk.session())));
             self.leader = found.and_then(|(word, _)| u32::try_from(word).ok());
             self.former = self.leader.or(self.former);
             let is_mine = self.leader == Some(self.me());
@@ -298,6 +304,9 @@ impl Patroni {
             self.demote(ctx);
             return self.end_cycle(ctx);
         }
+        if cluster.leader.is_some_and(|leader| leader != cluster.me) {
+            self.checks.on_lock_in_doubt(self.role().is_primary);
+        }
         let has_no_data = cluster.own.is_some_and(|own| own.received == 0);
         match decide(&cluster, self.options.lag_max) {
             Action::Start if self.role().has_lock && self.has_start_timed_out(now) => {
@@ -315,6 +324,9 @@ impl Patroni {
             Action::Race if has_no_data && !self.options.bootstraps() => {}
             Action::Race if !self.may_race(now) => {}
             Action::Race => {
+                if self.options.sync.is_some() && !self.role().is_primary {
+                    ctx.check(action_checks::may_race(self.me(), self.sync));
+                }
                 let (path, mode) = (ZnodePath::from(LEADER), ZnodeMode::EPHEMERAL);
                 let id = self.zk.create(&path, data(self.me().into()), mode, ctx);
                 ctx.rearm(&mut self.timeout, self.options.retry_timeout, Tag::new(DCS_TIMEOUT));
@@ -376,13 +388,15 @@ impl Patroni {
     }
 
     fn release_lock(&mut self, ctx: &mut Ctx<'_>) {
+        self.checks.on_lock(false);
         self.leader = None;
         ctx.disable_watchdog(self.options.own);
         self.zk.delete(&ZnodePath::from(LEADER), None, ctx);
     }
 
     /// `pg_ctl stop -m immediate`, then a restart as a replica.
-    fn demote(&self, ctx: &mut Ctx<'_>) {
+    fn demote(&mut self, ctx: &mut Ctx<'_>) {
+        self.checks.on_doubt_resolved();
         ctx.disable_watchdog(self.options.own);
         ctx.record(HistoryEvent::Noted {
             name: DEMOTES.event_name(),
@@ -404,6 +418,7 @@ impl Patroni {
 
     /// Marks the server writable at once, so that a DCS timeout from now on demotes it.
     fn promote_server(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.check(self.checks.may_promote());
         self.feed_watchdog(ctx);
         self.send(Statement::Promote, ctx);
         self.own = self.own.map(|own| Server { writable: true, ..own });
@@ -442,9 +457,12 @@ impl Patroni {
 
     /// Writes the standby to the sync key if it has caught up. Otherwise the next cycle retries.
     fn publish_sync_standby(&mut self, ready: &[Standby], ctx: &mut Ctx<'_>) {
-        let standby = self.sync_standby.filter(|sync_standby| ready.contains(sync_standby));
+        let standby = self.sync_standby.filter(|standby| {
+            mutation!("rdbms/name-lagging-standby", ready.contains(standby), true)
+        });
         let is_leader = self.leader == Some(self.me());
         if std::mem::take(&mut self.is_checking_sync) && is_leader && standby.is_some() {
+            ctx.check(action_checks::may_name(standby, ready));
             self.write(SYNC, encode_sync(SyncState { leader: self.leader, standby }), ctx);
         }
     }
@@ -454,7 +472,13 @@ impl Patroni {
             ZkEvent::Reply { id, result } => match self.pending {
                 Pending::Key(key, expected) if expected == id => self.on_key(key, result, ctx),
                 Pending::Lock(expected) if expected == id => {
-                    if result.is_ok() {
+                    self.checks.on_lock(result.is_ok());
+                    // Several replicas can be equally healthy. Only one of them creates the znode.
+                    if mutation!(
+                        "rdbms/promote-without-lock",
+                        result.is_ok(),
+                        result != Err(ZkError::NoNode)
+                    ) {
                         ctx.record(HistoryEvent::Noted {
                             name: LOCKED.event_name(),
                             fields: [0; 4],
@@ -495,7 +519,10 @@ impl Patroni {
     /// A leader that cannot reach the DCS may have lost the lock, so it demotes its server. In
     /// `failsafe_mode`, it first asks the other members.
     fn on_dcs_timeout(&mut self, ctx: &mut Ctx<'_>) {
-        if self.options.rules.fences_itself && self.role().is_primary {
+        self.checks.on_lock_in_doubt(self.role().is_primary);
+        let fences_itself =
+            mutation!("rdbms/keep-primary-without-dcs", self.options.rules.fences_itself, false);
+        if fences_itself && self.role().is_primary {
             if self.link.is_some() && self.failsafe.contains(self.options.me()) {
                 let listed = self.options.others().filter(|other| self.failsafe.contains(other));
                 self.rest_client.send(listed, RestMessage::PostFailsafe(self.me()), ctx);
@@ -511,6 +538,7 @@ impl Patroni {
         if self.rest_client.finish(ctx).values().all(|response| *response == RestMessage::Ok) {
             let fields = [self.me().into(), 0, 0, 0];
             ctx.record(HistoryEvent::Noted { name: KEEPS_PRIMARY.event_name(), fields });
+            self.checks.on_doubt_resolved();
             self.feed_watchdog(ctx);
         } else {
             self.own = None;

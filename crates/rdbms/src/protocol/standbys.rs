@@ -61,6 +61,11 @@ impl StandbyNames {
     /// `ANY 1 (*)`.
     pub const ANY_ONE: StandbyNames = StandbyNames { count: 1, any: true, names: None };
 
+    /// How many standbys must acknowledge.
+    pub(crate) const fn count(&self) -> usize {
+        self.count
+    }
+
     /// `FIRST 1 (names)`.
     pub const fn first_of(names: Vec<Standby>) -> StandbyNames {
         StandbyNames { count: 1, any: false, names: Some(names) }

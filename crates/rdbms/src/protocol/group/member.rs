@@ -307,12 +307,14 @@ impl<V: Clone> Member<V> {
             !has_promised(member.name) && !self.detector.suspects(member.name)
         };
         let is_majority = view.is_majority(promises.len() + 1);
-        if !is_majority || view.members.iter().any(|member| is_awaited(&member)) {
+        // A majority shares a member with the one that decided each entry.
+        let must_wait = !is_majority || view.members.iter().any(|member| is_awaited(&member));
+        if mutation!("rdbms/take-over-without-promises", must_wait, false) {
             return;
         }
         let ballot = *ballot;
         let latest = promises.values().max_by_key(|(log_ballot, log)| (*log_ballot, log.len()));
-        if let Some((log_ballot, log)) = latest
+        if let Some((log_ballot, log)) = mutation!("rdbms/ignore-promised-logs", latest, None)
             && (self.log_ballot, self.log.len() - self.decided) < (*log_ballot, log.len())
         {
             self.log.truncate(self.decided);
@@ -378,7 +380,10 @@ impl<V: Clone> Member<V> {
                     self.take_over(&mut out);
                 }
             }
-            Message::Accept { ballot, first, entries, decided } if self.promised <= ballot => {
+            // The proposer that holds the promise has not seen what an earlier ballot adds now.
+            Message::Accept { ballot, first, entries, decided }
+                if mutation!("rdbms/accept-old-ballot", self.promised <= ballot, true) =>
+            {
                 self.on_accept(ballot, (first, entries), decided, &mut out);
             }
             Message::Accepted(reply_ballot, length) => {
@@ -456,5 +461,55 @@ impl<V: Clone> Member<V> {
         if can_propose && view.is_some_and(|view| view.primary == self.me.name && !is_known(view)) {
             self.propose_view(Some(member), out);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OLD: Ballot = Ballot { view: 1, round: 0, of: id(0) };
+
+    const fn id(server: u32) -> MemberId {
+        MemberId { server, life: 1 }
+    }
+
+    /// The second of three members. The first is the primary.
+    fn secondary() -> Member<u8> {
+        let members = [0, 1, 2].map(|server| MemberInfo { name: id(server), weight: 50 });
+        let options =
+            GroupOptions { expel_after: SimDuration::ZERO, majority_wait: SimDuration::ZERO };
+        let mut member = Member::new(members[1], Vec::new(), options, Monotonic::default());
+        let view = View { members: members.to_vec(), ..View::first(members[0]) };
+        member.install_view(view, &mut Vec::new());
+        member
+    }
+
+    #[test]
+    fn group_member_ignores_a_ballot_below_its_promise() {
+        let (mut member, now) = (secondary(), Monotonic::default());
+        member.on_message(id(2), Message::Prepare(Ballot { round: 1, of: id(2), ..OLD }, 0), now);
+
+        let entries = vec![Entry::Transaction(id(0), 7)];
+        let accept = Message::Accept { ballot: OLD, first: 0, entries, decided: 0 };
+        assert_eq!(member.on_message(id(0), accept, now), []);
+    }
+
+    #[test]
+    fn group_takeover_waits_for_promises_and_adopts_their_log() {
+        let (mut member, now) = (secondary(), Monotonic::default());
+        member.prepare(&mut Vec::new());
+        assert!(matches!(member.role, Role::Preparing { .. }));
+
+        let entries = vec![Entry::Transaction(id(0), 7)];
+        for server in [0, 2] {
+            member.on_message(
+                id(server),
+                Message::Promise(member.promised, OLD, entries.clone()),
+                now,
+            );
+        }
+        assert!(matches!(member.role, Role::Proposing { .. }));
+        assert_eq!(member.log, entries);
     }
 }
