@@ -11,7 +11,7 @@ use crate::protocol::consensus::Consensus;
 use crate::protocol::state::{ClusterState, Health, Stamp};
 use crate::transport::Caller;
 use crate::wire::{Error, Reply, Request, Response, Task};
-use crate::{events, tags};
+use crate::{action_checks, events, tags};
 
 /// `cluster.info.update.interval`, at which the master learns of freed disk space.
 const STORE_REFRESH: SimDuration = s(30);
@@ -151,7 +151,12 @@ impl MasterService {
                 (round, OrdMap::new())
             });
             if state.data_nodes().all(|node| stores.contains_key(&node.id.process)) {
-                allocator.allocate(state, stores, std::mem::take(&mut self.accepts_data_loss));
+                let before = state.shards.clone();
+                let accepts_data_loss = std::mem::take(&mut self.accepts_data_loss);
+                allocator.allocate(state, stores, accepts_data_loss);
+                if !accepts_data_loss {
+                    io.ctx.check(action_checks::may_allocate(&before, &state.shards));
+                }
             }
         }
         for (shard, routing) in (0..).zip(&state.shards) {

@@ -1,6 +1,7 @@
-//! Checks that a server leads only with a znode of its current ZooKeeper session.
+//! Checks that a server leads only with the first znode, and serves only while it leads.
 
 use hadr_core::protocol::action_check::{Checked, require};
+use hadr_zookeeper::client_lib::ZkEvent;
 
 /// `children` is the listing on which the server acts.
 pub(crate) fn lead(children: &[impl AsRef<str>], session: u64) -> Checked {
@@ -9,11 +10,52 @@ pub(crate) fn lead(children: &[impl AsRef<str>], session: u64) -> Checked {
     require("model/hiveserver2-leads-with-first-znode", is_own)
 }
 
+/// Whether the ZooKeeper client has a connection.
+#[derive(Clone, Default)]
+pub(crate) struct Connection {
+    is_up: bool,
+}
+
+impl Connection {
+    pub(crate) const fn on_event(&mut self, event: &ZkEvent) {
+        match event {
+            ZkEvent::SyncConnected => self.is_up = true,
+            ZkEvent::Disconnected | ZkEvent::Expired | ZkEvent::Closed => self.is_up = false,
+            ZkEvent::Watch { .. } | ZkEvent::Reply { .. } => {}
+        }
+    }
+
+    /// A disconnected server would not learn that its session has expired.
+    pub(crate) const fn may_lead(&self) -> Checked {
+        require("model/hiveserver2-leads-while-connected", self.is_up)
+    }
+}
+
+pub(crate) const fn may_be_passive(has_clients: bool) -> Checked {
+    require("model/hiveserver2-serves-while-leader", !has_clients)
+}
+
 #[cfg(test)]
 mod tests {
+    use super::*;
+
     #[test]
     fn rejects_a_leader_that_is_second() {
         let children = ["server=1;session=7;sequence=02", "server=2;session=8;sequence=01"];
-        assert!(super::lead(&children, 7).is_err() && super::lead(&children, 8).is_ok());
+        assert!(lead(&children, 7).is_err() && lead(&children, 8).is_ok());
+    }
+
+    #[test]
+    fn rejects_a_disconnected_leader() {
+        let mut connection = Connection::default();
+        for (event, holds) in [(ZkEvent::SyncConnected, true), (ZkEvent::Disconnected, false)] {
+            connection.on_event(&event);
+            assert_eq!(connection.may_lead().is_ok(), holds);
+        }
+    }
+
+    #[test]
+    fn rejects_a_passive_server_with_clients() {
+        assert!(may_be_passive(true).is_err() && may_be_passive(false).is_ok());
     }
 }

@@ -7,6 +7,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Input, Tag};
 use hadr_core::history::{Role, Term};
 use hadr_core::model::{Placed, Population};
+use hadr_core::mutation;
 use hadr_hms::service_keys as keys;
 use hadr_zookeeper::api::{
     CLIENT_PORT, ZkAnswer, ZkError, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
@@ -101,6 +102,7 @@ pub(crate) struct Registration {
     is_closed: bool,
     /// Set while this server holds the latch or waits for it.
     pub(crate) role: Option<(Role, Term)>,
+    connection: action_checks::Connection,
 }
 
 impl Registration {
@@ -111,6 +113,7 @@ impl Registration {
             request: None,
             is_closed: false,
             role: None,
+            connection: action_checks::Connection::default(),
         }
     }
 
@@ -138,9 +141,12 @@ impl Registration {
             matches!(input, Input::Timer(tag) if self.zookeeper.on_timer(tag, ctx))
         };
         while let Some(event) = self.zookeeper.poll() {
+            self.connection.on_event(&event);
             match event {
                 _ if self.is_closed => {}
                 ZkEvent::SyncConnected | ZkEvent::Watch { .. } => self.list(ctx),
+                // The session may expire unnoticed, and the next server then leads.
+                ZkEvent::Disconnected if mutation!("hiveserver2/lead-while-disconnected") => {}
                 ZkEvent::Disconnected => self.role = None,
                 ZkEvent::Expired => {
                     self.role = None;
@@ -149,6 +155,9 @@ impl Registration {
                 ZkEvent::Reply { id, result } => self.on_reply(id, result, ctx),
                 ZkEvent::Closed => {}
             }
+        }
+        if let Some((Role::Active, _)) = self.role {
+            ctx.check(self.connection.may_lead());
         }
         is_own
     }
@@ -184,7 +193,8 @@ impl Registration {
         let (instances, session) = (Instance::all(children), self.zookeeper.session());
         let position = instances.iter().position(|instance| instance.session == session);
         self.role = position.filter(|_| self.discovery.is_active_passive).map(|position| {
-            let role = if position == 0 { Role::Active } else { Role::Standby };
+            let is_first = mutation!("hiveserver2/lead-with-any-znode", position == 0, true);
+            let role = if is_first { Role::Active } else { Role::Standby };
             (role, Term(instances[position].sequence + 1))
         });
         if let Some((Role::Active, _)) = self.role {

@@ -5,15 +5,16 @@ use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Gate, Input, Process, SimDuration, Tag};
 use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
 use hadr_core::model::{Build, Placed, Population};
+use hadr_core::mutation;
 use hadr_hms::api::metastore_options;
 use hadr_hms::client_lib::MetaStoreOptions;
 use hadr_hms::service_keys as keys;
 
-use crate::events;
 use crate::registration::{Discovery, Registration};
 use crate::session::{Session, SessionOptions};
 use crate::system::NAME;
 use crate::wire::{CliService, PORT};
+use crate::{action_checks, events};
 
 const ACCEPTING: Gate = Gate::named("hiveserver2/accepting");
 const START: u32 = 1;
@@ -106,7 +107,7 @@ impl HiveServer2 {
             && matches!(ctx.peek::<CliService>(slot), CliService::OpenSession);
         ctx.discard(slot);
         let is_passive = self.resource.is_some() && !self.is_leader();
-        if !opens || is_passive {
+        if !opens || mutation!("hiveserver2/open-while-passive", is_passive, false) {
             return ctx.close(conn);
         }
         let mut numbers = (self.last_session + 1..).map(|number| number % SESSION_NUMBERS);
@@ -125,7 +126,10 @@ impl HiveServer2 {
         let Some(resource) = self.resource.filter(|_| latch != self.role) else { return };
         if self.is_leader() {
             events::record(events::PASSIVE, &[self.sessions.len() as u64], ctx);
-            self.sessions.values_mut().for_each(|session| session.close(ctx));
+            // The clients would otherwise keep running statements beside those of the next leader.
+            if !mutation!("hiveserver2/keep-sessions-while-passive") {
+                self.sessions.values_mut().for_each(|session| session.close(ctx));
+            }
         }
         if let Some((role, term)) = std::mem::replace(&mut self.role, latch) {
             ctx.record(HistoryEvent::RoleLost { resource, role, term });
@@ -170,6 +174,10 @@ impl Process for HiveServer2 {
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         self.follow_latch(ctx);
+        if self.resource.is_some() && !self.is_leader() {
+            let has_clients = self.sessions.values().any(|session| session.conn.is_some());
+            ctx.check(action_checks::may_be_passive(has_clients));
+        }
         self.sessions.retain(|_, session| session.conn.is_some() || session.has_statement());
         if self.sessions.is_empty()
             && self.registration.as_ref().is_some_and(Registration::is_removed)

@@ -10,7 +10,9 @@ use hadr_core::engine::{
 };
 use hadr_core::history::{HistoryEvent, Position, ResourceName, Role, Term};
 use hadr_core::model::{Build, Placed};
+use hadr_core::mutation;
 
+use crate::action_checks::{self, AdditionCheck};
 use crate::kdc_comm::listed_kdcs;
 use crate::system::KDC;
 use crate::ticket::{Ticket, check_skew};
@@ -59,6 +61,7 @@ pub(crate) struct Kdc {
     /// The callers of `addprinc`, by the principal that is being synced.
     adding: OrdMap<u64, Conn>,
     transfers: Vec<Conn>,
+    check: AdditionCheck,
 }
 
 impl Kdc {
@@ -79,6 +82,7 @@ impl Kdc {
             principals: None,
             adding: OrdMap::new(),
             transfers: Vec::new(),
+            check: AdditionCheck::default(),
         }))
     }
 
@@ -157,12 +161,20 @@ impl Kdc {
             }
             Kerberos::TgsRequest { sent, tgt } => {
                 let ticket = Ticket { start: now, end: tgt.end };
-                Kerberos::Reply(tgt.verify(sent, now, self.skew).map(|()| ticket))
+                let result = tgt.verify(sent, now, self.skew);
+                if result.is_ok() {
+                    ctx.check(action_checks::may_accept(tgt, sent, now, self.skew));
+                }
+                Kerberos::Reply(result.map(|()| ticket))
             }
             Kerberos::ListPrincipals => self.dump(),
             Kerberos::AddPrincipal(principal) if self.term.is_some() => {
                 self.adding.insert(principal, conn);
                 ctx.append(DATABASE, Principals([principal].into()));
+                // The reply waits for the sync, or a power loss could undo a confirmed addition.
+                if mutation!("kerberos/confirm-before-sync") {
+                    self.on_added(principal, DiskOutcome::Done, ctx);
+                }
                 return ctx.sync(DATABASE, Tag::with(ADDED, principal));
             }
             Kerberos::Database(principals) if self.term.is_none() && ctx.is_open(conn) => {
@@ -185,6 +197,7 @@ impl Kdc {
             let (resource, position) = (self.resource, Position(self.count()));
             ctx.record(HistoryEvent::RoleWrote { resource, term, position });
         }
+        ctx.check(self.check.may_confirm(principal, self.term.is_some()));
         ctx.send::<Kerberos>(conn, Kerberos::Done);
     }
 }
@@ -198,7 +211,12 @@ impl Process for Kdc {
                 self.on_message(conn, message, ctx);
             }
             Input::Timer(_) => self.propagate(ctx),
-            Input::Disk(Tag { kind: ADDED, arg }, outcome) => self.on_added(arg, outcome, ctx),
+            Input::Disk(Tag { kind: ADDED, arg }, outcome) => {
+                if outcome == DiskOutcome::Done {
+                    self.check.on_synced(arg);
+                }
+                self.on_added(arg, outcome, ctx);
+            }
             Input::Disk(Tag { kind: LOADED, arg: from }, DiskOutcome::Done) => {
                 self.open_database(ctx);
                 events::record(events::DATABASE_LOADED, &[from, self.count()], ctx);

@@ -1,6 +1,7 @@
 //! Kerberos and TLS without cryptography: KDCs, and a layer that secures the connections of other
 //! systems' processes. See docs/systems/kerberos.md.
 
+mod action_checks;
 mod client;
 mod error;
 mod events;

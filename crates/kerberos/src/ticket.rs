@@ -1,6 +1,7 @@
 //! Tickets and the checks of their times (RFC 4120, section 3.2.3). All times are calendar times.
 
 use hadr_core::engine::{SimDuration, Wall};
+use hadr_core::mutation;
 
 use crate::error::AuthError;
 
@@ -16,7 +17,9 @@ pub(crate) const fn remaining(now: Wall, end: Wall) -> SimDuration {
 /// Checks the timestamp of an authenticator or of pre-authentication.
 pub(crate) fn check_skew(sent: Wall, now: Wall, skew: SimDuration) -> Result<(), AuthError> {
     let is_close = sent.as_nanos().abs_diff(now.as_nanos()) <= skew.as_nanos();
-    is_close.then_some(()).ok_or(AuthError::ClockSkew)
+    mutation!("kerberos/ignore-clock-skew", is_close, true)
+        .then_some(())
+        .ok_or(AuthError::ClockSkew)
 }
 
 /// A validity period by the clock of the issuing KDC.
@@ -42,7 +45,9 @@ impl Ticket {
         if after(now, skew) < self.start {
             return Err(AuthError::ClockSkew);
         }
-        (now <= after(self.end, skew)).then_some(()).ok_or(AuthError::TicketExpired)
+        let is_valid =
+            mutation!("kerberos/accept-expired-ticket", now <= after(self.end, skew), true);
+        is_valid.then_some(()).ok_or(AuthError::TicketExpired)
     }
 }
 

@@ -63,6 +63,68 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "statestored-publishes-while-active" => "sent an update while it was standby",
         "statestored-waits-for-heartbeats" => "marked a subscriber as failed too early",
         "subscriber-follows-active" => "applied an outdated update, or one from a standby",
+        "predictor-chooses-ready-standby" => "failed over to a NameNode that was not ready",
+        "hiveserver2-leads-with-first-znode" => "became leader without owning the oldest znode",
+        "server-admits-after-handshake" => "read requests before the required handshakes",
+        "zk-raft-election-has-quorum" | "etcd-election-has-quorum" | "kudu-election-has-quorum" => {
+            "became leader without votes from a majority"
+        }
+        "zk-raft-commit-has-quorum" | "etcd-commit-has-quorum" | "kudu-commit-has-quorum" => {
+            "committed an entry that no majority had logged"
+        }
+        "pbft-votes-once" => "voted twice, or in a view that it had left",
+        "sentinel-promotes-with-majority" => "promoted a replica without votes from a majority",
+        "kube-lease-is-taken-after-expiry" => "replaced a lease that had not expired",
+        "kube-at-most-one-pod" => "started a pod whose predecessor may still be running",
+        "database-commit-is-durable" => "acknowledged a commit before flushing it",
+        "database-commit-waits-for-replica" => "acknowledged a commit that no required replica had",
+        "database-writes-only-as-primary" => "committed a transaction while it was read-only",
+        "database-applies-before-promotion" => "accepted writes before applying its relay log",
+        "database-replica-matches-source" => "streamed its log to a replica that has diverged",
+        "orchestrator-confirms-dead-primary" => "replaced a primary that was still reachable",
+        "orchestrator-promotes-latest-replica" => "promoted a replica that is behind another",
+        "mha-confirms-dead-primary" => "failed over without its secondary checks",
+        "mha-fences-before-promotion" => "promoted a replica without fencing the old primary",
+        "mha-catches-up-before-promotion" => "promoted a replica without catching it up",
+        "group-commit-has-quorum" => "decided an entry that no majority had accepted",
+        "group-keeps-its-promise" => "accepted a ballot below the one that it had promised",
+        "group-takeover-has-quorum" => "took over without promises from a majority",
+        "group-adopts-latest-log" => "dropped entries that a promise had reported",
+        "patroni-promotes-with-lock" => "promoted its server without the leader lock",
+        "patroni-demotes-without-lock" => "kept its primary running without the leader lock",
+        "patroni-promotes-sync-standby" => "requested the lock for an asynchronous standby",
+        "patroni-names-ready-standby" => "named a lagging standby as synchronous",
+        "kudu-vote-is-safe" | "etcd-vote-is-safe" => "voted twice in a term, or for an older log",
+        "kudu-follows-newest-term" | "etcd-follows-newest-term" => {
+            "accepted an update from a deposed leader"
+        }
+        "kudu-response-is-durable" | "etcd-response-is-durable" => {
+            "responded before its vote or log was on disk"
+        }
+        "etcd-read-waits-for-index" => "served a read without applying its read index",
+        "kafka-write-reaches-isr" => "acknowledged a record that too few replicas had",
+        "kafka-isr-member-is-caught-up" => "proposed a lagging follower for the ISR",
+        "kafka-leader-serves-its-epoch" => "counted a fetch from another leader epoch",
+        "kraft-vote-is-safe" => "voted twice in an epoch, or for an older log",
+        "kraft-commit-has-quorum" => "committed a record that no majority had fetched",
+        "hbase-splits-before-assignment" => "continued a recovery before the WALs were split",
+        "hbase-fences-before-split" => "split a WAL without fencing its writer",
+        "hbase-runs-procedures-in-order" => "ran an outdated procedure for a region",
+        "es-election-has-quorum" => "became master without valid votes from a quorum",
+        "es-obeys-newest-term" => "voted twice, or accepted a state of an earlier term",
+        "es-primary-is-in-sync" => "allocated a stale copy as the primary",
+        "resourcemanager-stops-when-fenced" => "stayed active after its state store failed",
+        "resourcemanager-serves-latest-attempt" => "served a replaced ApplicationMaster",
+        "nodemanager-starts-current-containers" => {
+            "started a container of an earlier ResourceManager"
+        }
+        "hiveserver2-leads-while-connected" => "kept leading without a connection to ZooKeeper",
+        "hiveserver2-serves-while-leader" => "had a client session while it was passive",
+        "kerberos-accepts-valid-tickets" => "accepted a ticket or authenticator at the wrong time",
+        "kdc-addition-is-durable" => "confirmed a principal that it could still lose",
+        "kube-leader-stops-at-deadline" => "kept leading after its renew deadline",
+        "kube-replaces-only-deleted-pods" => "replaced a pod that may still be running",
+        "kube-detaches-only-unused-volumes" => "detached a volume that may still be written",
         _ => "violated this invariant of its model",
     };
     format!("{process} {action}")

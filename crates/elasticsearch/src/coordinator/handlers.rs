@@ -94,6 +94,7 @@ impl Coordinator {
         if join.vote.is_some() && self.ensure_term(io.ctx.me(), join.term, io) {
             self.send_join(io.ctx.me());
         }
+        join.vote.iter().for_each(|vote| self.elections.on_vote(vote));
         let had_won = self.consensus.is_election_quorum(&self.consensus.votes);
         let is_valid = join.vote.is_none_or(|vote| self.consensus.on_vote(vote));
         match &mut self.mode {
@@ -127,6 +128,7 @@ impl Coordinator {
         accept_if(from != io.ctx.me() || self.master() == Some(from))?;
         self.ensure_term(from, state.stamp.term, io);
         accept_if(self.consensus.accept(state))?;
+        io.ctx.check(self.elections.may_accept(self.consensus.accepted.stamp));
         self.become_follower(from, io);
         Ok(self.consensus.vote_for(from).map_or(Response::Empty, Response::Vote))
     }
@@ -181,6 +183,7 @@ impl Coordinator {
         if member.is_some_and(|member| !self.consensus.votes.contains_key(&member.id)) {
             // A node can enter the voting configuration only if it has voted for this master.
             if let Ok(Response::Vote(vote)) = reply {
+                self.elections.on_vote(vote);
                 leader.service.needs_update |= self.consensus.on_vote(*vote);
             } else {
                 self.max_term_seen = self.max_term_seen.max(stamp.term + 1);

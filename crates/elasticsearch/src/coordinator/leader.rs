@@ -9,6 +9,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Tag, Timer};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Term};
+use hadr_core::mutation;
 
 use super::Call;
 use super::storage::Outbox;
@@ -102,7 +103,9 @@ impl Leader {
             .filter(|open| stamp == self.state.stamp && !open.is_committed);
         let Some(publication) = open else { return commit(node) };
         publication.accepted.insert(self.state.nodes[&node].id);
-        if self.state.is_quorum(|id| publication.accepted.contains(id)) {
+        // Every later master needs the vote of a node that has accepted this state.
+        let has_quorum = self.state.is_quorum(|id| publication.accepted.contains(id));
+        if mutation!("elasticsearch/commit-without-quorum", has_quorum, true) {
             publication.is_committed = true;
             io.ctx.check(self.acceptances.may_commit(&self.state));
             io.ctx.record(HistoryEvent::Acknowledged {

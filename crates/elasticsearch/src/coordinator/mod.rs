@@ -20,6 +20,7 @@ use hadr_core::history::Role;
 use leader::Leader;
 use storage::{Outbox, Writer};
 
+use crate::action_checks::Elections;
 use crate::events::{self, Claim};
 use crate::master::MasterService;
 use crate::node::Io;
@@ -74,6 +75,7 @@ pub(crate) struct Coordinator {
     applied: Option<Arc<ClusterState>>,
     to_apply: VecDeque<Arc<ClusterState>>,
     claim: Claim,
+    elections: Elections,
 }
 
 impl Coordinator {
@@ -92,6 +94,7 @@ impl Coordinator {
             applied: None,
             to_apply: VecDeque::new(),
             claim: Claim::new(io.settings.state_resource),
+            elections: Elections::default(),
             consensus,
         }
     }
@@ -205,6 +208,7 @@ impl Coordinator {
     fn ensure_term(&mut self, candidate: ProcessId, term: u64, io: &mut Io<'_, '_>) -> bool {
         let is_new = self.consensus.start_join(candidate, term, self.master());
         if is_new {
+            io.ctx.check(self.elections.may_vote(term));
             io.ctx.tracepoint(events::VOTED.tracepoint());
             self.become_candidate(io);
         }
@@ -264,6 +268,7 @@ impl Coordinator {
 
     fn become_leader(&mut self, io: &mut Io<'_, '_>) {
         let Consensus { me, term, ref accepted, .. } = self.consensus;
+        io.ctx.check(self.elections.may_lead(term, accepted));
         let mut leader = Leader::new(Arc::clone(accepted));
         leader.service.submit(Task::NodeJoin(me), None);
         if !me.roles.voting_only {

@@ -87,7 +87,11 @@ impl Consensus {
     pub(crate) fn on_vote(&mut self, vote: Vote) -> bool {
         let is_valid = vote.term == self.term
             && self.last_vote.is_some()
-            && vote.accepted <= self.accepted.stamp;
+            && mutation!(
+                "elasticsearch/count-fresher-voter",
+                vote.accepted <= self.accepted.stamp,
+                true
+            );
         if is_valid && vote.voter.roles.master {
             self.votes.insert(vote.voter.id, vote);
         }
@@ -105,7 +109,9 @@ impl Consensus {
     /// The first phase of a publication.
     pub(crate) fn accept(&mut self, state: Arc<ClusterState>) -> bool {
         let (old, new) = (self.accepted.stamp, state.stamp);
-        let is_valid = new.term == self.term && (old.term != new.term || old.version < new.version);
+        // The candidate that has this node's vote would not know of a state from an earlier term.
+        let is_current = mutation!("elasticsearch/accept-old-term", new.term == self.term, true);
+        let is_valid = is_current && (old.term != new.term || old.version < new.version);
         if is_valid {
             (self.accepted, self.is_dirty) = (state, true);
         }
@@ -146,5 +152,36 @@ impl Consensus {
         } else {
             current.clone()
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::state::Roles;
+
+    /// A node that has voted for itself in term 2.
+    fn candidate() -> Consensus {
+        let id = NodeId { uuid: 1, process: ProcessId(0) };
+        let roles = Roles { master: true, voting_only: false, data: false };
+        let me = Member { id, ephemeral_id: 1, roles, zone: None };
+        let mut consensus = Consensus::new(Rules::CORRECT, me, 1, Arc::default());
+        assert!(consensus.start_join(id.process, 2, None));
+        consensus
+    }
+
+    #[test]
+    fn es_candidate_refuses_a_voter_with_a_fresher_state() {
+        let mut candidate = candidate();
+        let vote = candidate.ballot(None);
+        assert!(!candidate.on_vote(Vote { accepted: Stamp { term: 1, version: 1 }, ..vote }));
+        assert!(candidate.on_vote(vote));
+    }
+
+    #[test]
+    fn es_node_refuses_a_state_from_before_its_vote() {
+        let state =
+            |term| ClusterState { stamp: Stamp { term, version: 1 }, ..ClusterState::default() };
+        assert_eq!([1, 2].map(|term| candidate().accept(state(term).into())), [false, true]);
     }
 }

@@ -29,3 +29,36 @@ impl AssignmentCheck {
         }
     }
 }
+
+/// Whether a crash procedure has listed the dead server's WALs in its current step.
+#[derive(Clone, Default)]
+pub(super) struct SplitCheck {
+    has_listed: bool,
+}
+
+impl SplitCheck {
+    pub(super) const fn on_listed(&mut self) {
+        self.has_listed = true;
+    }
+
+    /// A region that opened before the split would lack its unflushed edits.
+    pub(super) fn may_end_split(&mut self, has_unsplit_files: bool) -> Checked {
+        let has_listed = std::mem::take(&mut self.has_listed);
+        require("model/hbase-splits-before-assignment", has_listed && !has_unsplit_files)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_split_needs_its_own_listing_and_all_its_files() {
+        let mut check = SplitCheck::default();
+        for has_unsplit_files in [true, false] {
+            check.on_listed();
+            assert_eq!(check.may_end_split(has_unsplit_files).is_err(), has_unsplit_files);
+        }
+        assert!(check.may_end_split(false).is_err());
+    }
+}

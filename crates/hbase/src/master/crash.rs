@@ -7,6 +7,7 @@ use hadr_core::engine::Ctx;
 use hadr_core::mutation;
 use hadr_hdfs::api::client_namenode::FilePath;
 
+use super::action_checks::SplitCheck;
 use super::assignment::Assignments;
 use super::replication::Replication;
 use super::splitting::Splits;
@@ -45,6 +46,7 @@ pub(super) struct CrashProcedure {
     listing: Listing,
     regions: Vec<RegionId>,
     pub(super) is_finished: bool,
+    check: SplitCheck,
 }
 
 impl CrashProcedure {
@@ -64,11 +66,13 @@ impl CrashProcedure {
             listing: Listing::Needed,
             regions: (META..=io.cluster.regions).filter(is_listed).collect(),
             is_finished: false,
+            check: SplitCheck::default(),
         }
     }
 
     pub(super) fn on_listed(&mut self, files: Vec<FilePath>, splits: &mut Splits) {
         self.listing = Listing::Received;
+        self.check.on_listed();
         let is_due = |file: &FilePath| self.step == Step::SplitLogs || is_meta_wal(file.name);
         splits.waiting.extend(files.into_iter().filter(is_due));
     }
@@ -125,6 +129,9 @@ impl CrashProcedure {
             return false;
         }
 
+        if let Step::SplitMetaLogs | Step::SplitLogs = step {
+            ctx.check(self.check.may_end_split(splits.is_busy(paths::splitting(server))));
+        }
         self.step = match step {
             Step::Start if carries_meta => Step::SplitMetaLogs,
             Step::Start | Step::SplitMetaLogs => {

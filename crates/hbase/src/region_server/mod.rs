@@ -1,10 +1,12 @@
 //! A RegionServer: its registration, and the procedures that it runs for the Master.
 
+mod action_checks;
 mod reporter;
 mod rows;
 
 use std::collections::VecDeque;
 
+use action_checks::ProcedureCheck;
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::metrics::{Metric, Scrape};
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Tag};
@@ -51,6 +53,7 @@ pub(crate) struct RegionServer {
     splitting: OrdSet<FilePath>,
     sources: SourceManager,
     sink: Sink,
+    check: ProcedureCheck,
 }
 
 impl RegionServer {
@@ -76,6 +79,7 @@ impl RegionServer {
         if mutation!("hbase/run-stale-procedure", version < hosted.version, false) {
             return;
         }
+        ctx.check(self.check.may_run(region, version));
         hosted.version = version;
 
         match hosted.phase {
@@ -146,6 +150,7 @@ impl Server for RegionServer {
             splitting,
             sources,
             sink,
+            check: ProcedureCheck::default(),
         })
     }
 

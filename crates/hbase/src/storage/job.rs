@@ -12,6 +12,7 @@ use hadr_hdfs::api::client_namenode::{
 use hadr_hdfs::api::{StreamClient, StreamOutcome, rename_directory};
 use hadr_hdfs::internal::LEASE_RECOVERY_TIMED_OUT;
 
+use super::action_checks::FencingCheck;
 use super::region::Edit;
 use super::{LEASE_RECOVERY_TIMEOUT, is_meta_wal, paths};
 use crate::cluster::Cluster;
@@ -135,6 +136,7 @@ pub(super) struct Attempt {
     pub(super) call: Option<CallId>,
     pub(super) files: Vec<FilePath>,
     pub(super) edits: Vec<Edit>,
+    check: FencingCheck,
 }
 
 impl Attempt {
@@ -166,7 +168,8 @@ impl Attempt {
             Job::Delete(files) => files.iter().copied().map(delete).collect(),
         };
         steps.reverse();
-        Attempt { job, steps, current: None, call: None, files: Vec::new(), edits }
+        let check = FencingCheck::default();
+        Attempt { job, steps, current: None, call: None, files: Vec::new(), edits, check }
     }
 
     fn do_next(&mut self, steps: Vec<Step>) {
@@ -207,8 +210,16 @@ impl Attempt {
             Step::List { directory, after, .. } => {
                 call = Some(ClientRequest::GetListing { directory, after })
             }
-            Step::RecoverLease(path) => hdfs.recover_lease(key, path, LEASE_RECOVERY_TIMEOUT, ctx),
-            Step::Read(path) => hdfs.read(key, path, ctx),
+            Step::RecoverLease(path) => {
+                self.check.on_lease_recovery(path);
+                hdfs.recover_lease(key, path, LEASE_RECOVERY_TIMEOUT, ctx);
+            }
+            Step::Read(path) => {
+                if let Job::Split(_) | Job::RecoverMasters = self.job {
+                    ctx.check(self.check.may_split(path));
+                }
+                hdfs.read(key, path, ctx);
+            }
             Step::Work(duration) => {
                 let duration = ctx.stretched(duration);
                 ctx.arm(duration, Tag::with(tags::JOB_WORK, key));

@@ -1,5 +1,6 @@
 //! A daemon's regions and WALs in HDFS. The Master's local region uses the same code as any other.
 
+mod action_checks;
 mod job;
 pub(crate) mod paths;
 mod region;

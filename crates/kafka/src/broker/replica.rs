@@ -11,6 +11,7 @@ use hadr_core::mutation;
 use hadr_status::delivery::COPY_DUE;
 
 use super::storage::StoredLog;
+use crate::action_checks::Replication;
 use crate::client_keys::Acks;
 use crate::cluster::Cluster;
 use crate::events::{self, Claim};
@@ -41,6 +42,7 @@ pub(super) struct Replica {
     /// Whether the next fetch asks the leader to compare epochs.
     compares_epochs: bool,
     pub(super) fetch_backoff: Option<Timer>,
+    checks: Replication,
 }
 
 impl Replica {
@@ -64,6 +66,7 @@ impl Replica {
             is_fenced: false,
             compares_epochs: true,
             fetch_backoff: None,
+            checks: Replication::default(),
         }
     }
 
@@ -114,6 +117,7 @@ impl Replica {
         let now = ctx.now().monotonic;
         self.leadership = Some(Leadership::new(followers, self.state.isr, cluster.lag_max, now));
         self.took_over_in = epoch;
+        self.checks = Replication::new(self.stored.high_watermark, self.stored.log.end_offset());
         let records = self.stored.log.entries.iter().map(|entry| &entry.value).zip(1..);
         let originals = records.filter(|(record, _)| record.is_original());
         self.offsets = originals.map(|(record, end)| (record.id, end)).collect();
@@ -161,6 +165,14 @@ impl Replica {
     }
 
     pub(super) fn advance_high_watermark(&mut self, ctx: &Ctx<'_>) {
+        if self.leadership.is_some() {
+            self.checks.on_progress(
+                self.state.isr,
+                self.cluster.min_isr,
+                self.slot,
+                self.stored.appended(),
+            );
+        }
         if let Some(leadership) = self.leadership.as_ref().filter(|_| self.has_min_isr()) {
             let offset =
                 leadership.replicated(self.stored.appended(), self.live, ctx.now().monotonic);
@@ -215,6 +227,7 @@ impl Replica {
             mutation!("kafka/ack-before-replication", end <= self.stored.high_watermark, true);
 
         if acks == Acks::All && is_committed {
+            ctx.check(self.checks.may_acknowledge(end));
             let content = Operations::content_of(OpId(id));
             ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
         } else if acks != Acks::All && end <= self.stored.appended() {
@@ -255,14 +268,25 @@ impl Replica {
         })
     }
 
-    pub(super) fn on_fetch(&mut self, follower: ProcessId, asked: FetchPartition, ctx: &Ctx<'_>) {
+    pub(super) fn on_fetch(
+        &mut self,
+        follower: ProcessId,
+        asked: FetchPartition,
+        ctx: &mut Ctx<'_>,
+    ) {
         if self.validate(asked) == Ok(None)
             && let Some(leadership) = &mut self.leadership
             && let Some(slot) = self.cluster.assignment.slot(self.partition, follower)
         {
+            ctx.check(action_checks::may_serve_fetch(self.state.leader_epoch, asked.leader_epoch));
+            self.checks.on_fetch(slot, asked.offset);
             leadership.on_fetch(slot, asked.offset, self.stored.appended(), ctx.now().monotonic);
             if self.live.has(slot) {
+                let before = leadership.proposed;
                 leadership.maybe_expand(slot, asked.offset, self.stored.high_watermark);
+                if leadership.proposed != before {
+                    ctx.check(self.checks.may_expand_isr(asked.offset, self.stored.high_watermark));
+                }
             }
             self.advance_high_watermark(ctx);
         }

@@ -15,7 +15,7 @@ use super::RETRY_BACKOFF;
 use super::decisions::{self, LogChange, Tally};
 use super::leader::Leader;
 use super::storage::{ElectionState, Storage};
-use crate::action_checks::QuorumContact;
+use crate::action_checks::{LastVote, QuorumContact, VoterLogs};
 use crate::cluster::Cluster;
 use crate::keys::{self, ms};
 use crate::long_poll::{exchange, housekeeping};
@@ -56,6 +56,8 @@ pub(super) struct Voter {
     pub(super) inbox: VecDeque<Received>,
     outbox: Vec<(Caller, QuorumResult)>,
     contact: QuorumContact,
+    last_vote: LastVote,
+    voter_logs: VoterLogs,
 }
 
 impl Voter {
@@ -76,10 +78,13 @@ impl Voter {
             inbox: VecDeque::new(),
             outbox: Vec::new(),
             contact: QuorumContact::default(),
+            last_vote: LastVote::default(),
+            voter_logs: VoterLogs::default(),
         }
     }
 
     pub(super) fn start(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        self.last_vote = LastVote(self.storage.election.voted.map(|voted| (self.epoch(), voted)));
         let state = match self.storage.election.leader {
             // A restarted leader may have lost unsynced records. If it continued its epoch, one
             // epoch and offset could identify two different records.
@@ -223,6 +228,7 @@ impl Voter {
             ElectionState { epoch: self.epoch() + 1, voted: Some(ctx.me()), leader: None };
         let state = State::Candidate { votes: OrdMap::new(), attempt, is_backing_off: false };
         self.enter(state, election, net, ctx);
+        self.last_vote = LastVote(Some((election.epoch, ctx.me())));
         self.on_vote(ctx.me(), true, net, ctx);
     }
 
@@ -292,6 +298,9 @@ impl Voter {
                 let election = self.storage.election;
                 let is_granted =
                     decisions::grants_vote(election, self.storage.log.end(), from, end);
+                if is_granted {
+                    ctx.check(self.last_vote.may_vote(epoch, from, end, self.storage.log.end()));
+                }
                 if is_granted && election.voted.is_none() {
                     let election = ElectionState { voted: Some(from), ..election };
                     self.enter(State::Unattached, election, net, ctx);
@@ -325,6 +334,9 @@ impl Voter {
         let State::Leader(leader) = &mut self.state else { return Some(QuorumResult::Rejected) };
         let now = ctx.now().monotonic;
 
+        if self.peers.contains(&caller.process) {
+            self.voter_logs.on_fetch(caller.process, end);
+        }
         // A majority's fetches can span two check periods, and its votes a whole election.
         let limit = self.fetch_timeout.times(3) + self.election_timeout.times(2) + self.backoff_max;
         ctx.check(self.contact.may_lead(self.peers.len() + 1, limit, now));
@@ -422,7 +434,11 @@ impl Voter {
         }
 
         let end = self.storage.log.end_offset();
-        self.high_watermark = self.high_watermark.max(leader.committed(end).unwrap_or(0));
+        if let Some(offset) = leader.committed(end).filter(|offset| self.high_watermark < *offset) {
+            let (epoch, voters) = (self.storage.election.epoch, self.peers.len() + 1);
+            ctx.check(self.voter_logs.may_commit(epoch, offset, voters));
+            self.high_watermark = offset;
+        }
 
         for fetch in leader.held.extract_if(.., |fetch| fetch.offset < end || fetch.wait.is_over())
         {

@@ -15,6 +15,7 @@ use super::action_checks::ActionChecks;
 use super::login::{CREDENTIALS, Login};
 use super::policy::Policy;
 use super::tags;
+use crate::action_checks::may_accept;
 use crate::error::AuthError;
 use crate::events;
 use crate::ticket::after;
@@ -217,6 +218,9 @@ impl Acceptor {
         let response = result.map_or_else(Handshake::Failure, |()| Handshake::Success);
         ctx.send_handshake::<Handshake>(conn, response, Some(gate));
         if result.is_ok() {
+            if let Proof::Ticket { ticket, sent, .. } = proof {
+                ctx.check(may_accept(*ticket, *sent, now, login.kdcs.conf.skew));
+            }
             self.admit(conn, ctx);
         }
     }

@@ -1,5 +1,6 @@
 //! kube-controller-manager. Its timers are in memory, so they start again after a failover.
 
+mod action_checks;
 mod eviction;
 mod node_lifecycle;
 mod stateful_set;

@@ -6,7 +6,7 @@ use hadr_core::engine::config::Config;
 use hadr_core::engine::{Ctx, SimDuration, Tag};
 use hadr_core::mutation;
 
-use super::MIN_READY;
+use super::{MIN_READY, action_checks};
 use crate::events::{CREATED, DELETED};
 use crate::informer::Informer;
 use crate::keys;
@@ -49,6 +49,7 @@ impl StatefulSets {
                 pod.phase != Phase::Wanted
             );
             if is_gone && !is_blocked {
+                ctx.check(action_checks::may_replace_pod(pod.phase));
                 let new = Pod { uid: pod.uid + 1, revision, phase: Phase::Wanted, ..pod };
                 api.update(spec.id, new, Some((CREATED, 0)), ctx);
             }

@@ -4,7 +4,7 @@ use hadr_core::engine::config::Config;
 use hadr_core::engine::{Ctx, SimDuration, Tag};
 use hadr_core::mutation;
 
-use super::{ATTACH, FORCE_DETACH};
+use super::{ATTACH, FORCE_DETACH, action_checks};
 use crate::events::DETACHED;
 use crate::informer::Informer;
 use crate::keys;
@@ -54,9 +54,10 @@ impl Volumes {
             ctx,
         );
         let is_unmounted = mutation!("kubernetes/detach-mounted-volume", !is_in_use, true);
-        if old
-            .is_some_and(|old| is_unmounted || old.is_out_of_service || is_overdue && !old.is_ready)
+        if let Some(old) = old
+            && (is_unmounted || old.is_out_of_service || is_overdue && !old.is_ready)
         {
+            ctx.check(action_checks::may_detach(is_in_use, old, is_overdue));
             let detached = Attachment { node: None, is_in_use: false };
             api.update(spec.id, detached, Some((DETACHED, is_in_use.into())), ctx);
         }

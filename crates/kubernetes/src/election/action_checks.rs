@@ -1,4 +1,4 @@
-//! Checks that a candidate takes over only a lease that it has watched for its whole duration.
+//! Checks that a candidate waits for a lease to expire, and that its holder stops in time.
 
 use hadr_core::engine::{Monotonic, SimDuration};
 use hadr_core::protocol::action_check::{Checked, require};
@@ -7,6 +7,9 @@ use hadr_core::protocol::action_check::{Checked, require};
 pub(super) struct ActionChecks {
     /// The last version that another process wrote, and when it expires.
     foreign: Option<(u64, Monotonic)>,
+    /// When the leader must have renewed its lease, while a renewal is outstanding.
+    deadline: Option<Monotonic>,
+    is_overdue: bool,
 }
 
 impl ActionChecks {
@@ -14,6 +17,21 @@ impl ActionChecks {
         if self.foreign.is_none_or(|(known, _)| known != version) {
             self.foreign = Some((version, now + duration));
         }
+    }
+
+    pub(super) const fn on_renewed(&mut self) {
+        (self.deadline, self.is_overdue) = (None, false);
+    }
+
+    /// One late attempt is allowed, because a paused process handles its timers in their order.
+    pub(super) fn may_keep_leading(
+        &mut self,
+        renew_deadline: SimDuration,
+        now: Monotonic,
+    ) -> Checked {
+        let is_overdue = *self.deadline.get_or_insert(now + renew_deadline) < now;
+        let was_overdue = std::mem::replace(&mut self.is_overdue, is_overdue);
+        require("model/kube-leader-stops-at-deadline", !was_overdue)
     }
 
     pub(super) fn may_replace(&self, version: u64, now: Monotonic) -> Checked {
@@ -34,5 +52,14 @@ mod tests {
         }
         assert!(checks.may_replace(2, at(24)).is_err());
         assert_eq!(checks.may_replace(2, at(25)), Ok(()));
+    }
+
+    #[test]
+    fn leader_does_not_keep_trying_after_its_deadline() {
+        let mut checks = ActionChecks::default();
+        let mut attempt = |now| {
+            checks.may_keep_leading(SimDuration::from_nanos(10), Monotonic::from_nanos(now)).is_ok()
+        };
+        assert_eq!([0, 10, 12, 14].map(&mut attempt), [true, true, true, false]);
     }
 }

@@ -102,6 +102,9 @@ impl Elector {
     /// `tryAcquireOrRenew`
     pub(crate) fn attempt(&mut self, api: &mut Informer, ctx: &mut Ctx<'_>) {
         self.attempted_at = ctx.now().monotonic;
+        if self.is_leader {
+            ctx.check(self.checks.may_keep_leading(self.renew_deadline, self.attempted_at));
+        }
 
         // Nothing tells an isolated leader of a takeover, so it must stop before its lease expires.
         if self.is_leader && self.deadline.is_none() && !mutation!("kubernetes/no-renew-deadline") {
@@ -148,6 +151,7 @@ impl Elector {
                 let expiry = now + self.duration;
                 self.observed = Observed { version, is_own: true, transitions, expiry };
                 self.is_leader = true;
+                self.checks.on_renewed();
                 ctx.cancel(self.deadline.take().unwrap_or(Timer::NONE));
                 ctx.arm(self.retry_period, Tag::new(RETRY));
             }

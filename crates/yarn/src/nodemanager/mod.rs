@@ -2,6 +2,7 @@
 //!
 //! Its containers run inside the same simulated process, so they stop and die with it.
 
+mod action_checks;
 mod executor;
 mod master;
 
@@ -196,6 +197,7 @@ impl NodeManager {
             return Err(RemoteException::Other("YarnException: the container was already started"));
         }
 
+        ctx.check(action_checks::may_start(self.rm_identifier, container.rm_identifier));
         self.last_pid += 1;
         let pid = self.last_pid;
         self.running.insert(container.id, pid);

@@ -1,4 +1,4 @@
-//! Checks a ResourceManager's HA state against what its elector was told, and has told it.
+//! Checks a ResourceManager's HA state against its elector's, and whom it serves.
 
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 use hadr_core::protocol::action_check::{Checked, require};
@@ -35,8 +35,35 @@ impl ActionChecks {
         require("model/resourcemanager-needs-zookeeper", !is_active)
     }
 
+    /// Another ResourceManager may own the store, so this one's state is no longer the stored one.
+    pub(super) const fn on_store_failed(has_ha: bool, is_stepping_down: bool) -> Checked {
+        require("model/resourcemanager-stops-when-fenced", !has_ha || is_stepping_down)
+    }
+
     pub(super) fn on_promotion_failed(&self, is_active: bool) -> Checked {
         require("model/resourcemanager-fails-to-standby", !is_active)?;
         require("model/resourcemanager-retries-promotion", self.has_error)
+    }
+}
+
+/// Two ApplicationMasters of one application would both run its tasks and commit its output.
+pub(super) const fn may_serve_attempt(attempt: u8, latest: u8) -> Checked {
+    require("model/resourcemanager-serves-latest-attempt", attempt == latest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejects_staying_active_after_a_store_failure() {
+        assert!(ActionChecks::on_store_failed(true, false).is_err());
+        assert_eq!(ActionChecks::on_store_failed(true, true), Ok(()));
+        assert_eq!(ActionChecks::on_store_failed(false, false), Ok(()));
+    }
+
+    #[test]
+    fn rejects_a_replaced_attempt() {
+        assert!(may_serve_attempt(1, 2).is_err() && may_serve_attempt(2, 2).is_ok());
     }
 }

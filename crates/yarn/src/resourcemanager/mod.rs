@@ -312,8 +312,9 @@ impl ResourceManager {
                     self.store.queue.clear();
                     self.on_fatal_event();
                 } else if self.options.fails_fast {
-                    ctx.exit("a state store operation failed");
+                    return ctx.exit("a state store operation failed");
                 }
+                ctx.check(ActionChecks::on_store_failed(has_ha, self.has_handled_fatal_event));
             }
         }
     }

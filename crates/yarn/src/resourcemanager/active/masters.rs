@@ -9,6 +9,7 @@ use super::{ActiveServices, Attempt, Phase};
 use crate::api::{ATTEMPT_NOT_FOUND, Allocation, MasterRequest, MasterResponse, NOT_REGISTERED};
 use crate::events::{self, app_event};
 use crate::records::{AppState, AttemptId, ContainerId, FinalState};
+use crate::resourcemanager::action_checks::may_serve_attempt;
 
 impl ActiveServices {
     pub(crate) fn on_master(
@@ -29,6 +30,7 @@ impl ActiveServices {
             .get_mut(&id.app)
             .filter(|attempt| mutation!("yarn/accept-stale-attempt", attempt.id == id, true))
             .ok_or(ATTEMPT_NOT_FOUND)?;
+        ctx.check(may_serve_attempt(id.number, application.attempt_count));
         attempt.last_heartbeat = ctx.now().monotonic;
 
         match (attempt.phase, request) {
