@@ -2,19 +2,12 @@
 
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::{Backup, Fault, Kind};
-use hadr_hdfs::fencing::methods::{Line, always_fails, lines};
 use hadr_hdfs::keys::client::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;
-use hadr_hdfs::keys::failover::{DFS_HA_FENCING_METHODS, HADR_FENCING_SHELL_OUTCOMES};
 
 use super::Rule;
 use super::plan::{Plan, ends, is_failure, is_pause, majority, may_outlast};
 
 pub(super) const RULES: &[Rule] = &[
-    Rule {
-        applies: assumes_fencing_outcome,
-        warning: "the fencing script is assumed to succeed; if it can fail or hang, which blocks \
-                  failover, set hadr.fencing.shell.outcomes",
-    },
     Rule {
         applies: replaces_proxy_provider,
         warning: "the HDFS failover proxy provider is simulated as \
@@ -51,22 +44,6 @@ pub(super) const RULES: &[Rule] = &[
                   understated",
     },
 ];
-
-fn assumes_fencing_outcome(plan: &Plan<'_>) -> bool {
-    let has_unlisted_script = |zkfc| {
-        let outcomes = plan.setting(zkfc, HADR_FENCING_SHELL_OUTCOMES);
-        lines(&plan.setting(zkfc, DFS_HA_FENCING_METHODS)).flatten().last().is_some_and(|line| {
-            let (Line::Shell(command) | Line::Class(command)) = line else { return false };
-            let mut listed = outcomes.lines().filter_map(|outcome| outcome.rsplit_once("=>"));
-            !["true", "/bin/true", "/usr/bin/true", "exit 0"].contains(&command.trim())
-                && !always_fails(command)
-                && !listed.any(|(listed, _)| listed.trim() == command.trim())
-        })
-    };
-    plan.all("zkfc").any(has_unlisted_script)
-        && plan.commands("fencing-scripts").next().is_none()
-        && plan.all("namenode").any(|namenode| plan.fails_while_active(namenode))
-}
 
 fn replaces_proxy_provider(plan: &Plan<'_>) -> bool {
     const MODELLED: [&str; 4] = [

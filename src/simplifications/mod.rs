@@ -10,6 +10,7 @@ mod hadoop;
 mod plan;
 mod resources;
 mod routing;
+pub(crate) mod scripts;
 #[cfg(test)]
 mod tests;
 
@@ -25,9 +26,16 @@ struct Rule {
 /// Returns one warning for each simplification that the scenario meets.
 pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
     let plan = Plan::of(scenario);
-    let rules = [hadoop::RULES, distcp::RULES, databases::RULES, routing::RULES, resources::RULES]
-        .into_iter()
-        .flatten();
+    let rules = [
+        scripts::RULES,
+        hadoop::RULES,
+        distcp::RULES,
+        databases::RULES,
+        routing::RULES,
+        resources::RULES,
+    ]
+    .into_iter()
+    .flatten();
     let met = rules.filter(|rule| (rule.applies)(&plan));
     met.map(|rule| rule.warning.to_string()).chain(copies::warning(&plan)).collect()
 }

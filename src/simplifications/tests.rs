@@ -81,6 +81,14 @@ fn fencing_script_without_an_outcome() {
 }
 
 #[test]
+fn shutdown_script_without_a_power_off_time() {
+    let plain = case("cases/metastore/masterha-failover").fault("isolate", PRIMARY, "1m");
+    let assumed = plain.set("config.masterha.shutdown_script=power_manager");
+    let stated = assumed.set("config.masterha.hadr.masterha.power-off=0");
+    assumed.warns("shutdown_script", &[plain, stated]);
+}
+
+#[test]
 fn custom_proxy_provider() {
     let design = HDFS.set("config.hdfs.dfs.client.failover.proxy.provider=com.example.Provider");
     design.fault("kill", "nn1", "1m").warns("proxy provider", &[design.fault("kill", "zk1", "1m")]);

@@ -20,6 +20,7 @@ use hadr_zookeeper::api::CLIENT_PORT;
 
 use super::api::namenode_protocol::{HA_PORT, HTTP_PORT};
 use super::fencing::FencerSettings;
+use super::fencing::effects::ScriptEffects;
 use super::fencing::methods::{Method, SSH_PORT};
 use super::haadmin::{HaAdmin, HaAdminCommand, HaAdminConsole, HaAdminSettings};
 use super::keys::{self, HADOOP_3_4_PATCHED};
@@ -240,15 +241,18 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
         rules: rules(build, &config),
     };
     let mut settings = Settings::from_config(&config, &placement)?;
-    add_per_target_methods(&mut settings.fencer, build, placed)?;
+    let mut effects = ScriptEffects::from_config(&config);
+    add_per_target_methods(&mut settings.fencer, &mut effects, build, placed)?;
     let has_kdc = build.population.of_role("kdc").next().is_some();
     let credentials = crate::zkfc::access::credentials(&config, has_kdc)?;
-    Ok(Box::new(Zkfc::new(Arc::new(settings)).with_credentials(credentials)))
+    let zkfc = Zkfc::new(Arc::new(settings)).with_credentials(credentials);
+    Ok(Box::new(zkfc.with_script_effects(effects)))
 }
 
 /// Adds the per-NameNode fencing methods set in the fencer's configuration.
 fn add_per_target_methods(
     fencer: &mut Arc<FencerSettings>,
+    effects: &mut ScriptEffects,
     build: &Build<'_>,
     placed: &Placed,
 ) -> Result<(), String> {
@@ -260,6 +264,7 @@ fn add_per_target_methods(
             let config = placed.config.clone().scoped(Some(group), Some(&target.name));
             let methods = FencerSettings::from_config(&config, &Rules::CORRECT)?.methods;
             Arc::make_mut(fencer).of_victims.push((target.process, methods));
+            effects.add_victim(target.process, &config);
         }
     }
     Ok(())
@@ -285,8 +290,9 @@ fn haadmin(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let nodes = targets(build, group)?;
     let config = placed.config.clone().scoped(group, None);
     let mut settings = HaAdminSettings::from_config(&config, &nodes, rules(build, &config))?;
-    add_per_target_methods(&mut settings.fencer, build, placed)?;
-    Ok(Box::new(HaAdmin::new(Arc::new(settings))))
+    let mut effects = ScriptEffects::from_config(&config);
+    add_per_target_methods(&mut settings.fencer, &mut effects, build, placed)?;
+    Ok(Box::new(HaAdmin::new(Arc::new(settings)).with_script_effects(effects)))
 }
 
 struct CommandLine<'a> {

@@ -64,7 +64,7 @@ pub const SYSTEM: System = System {
         &clients::EVENTS,
         &streaming::events::EVENTS,
         &router::roles::EVENTS,
-        &[namenode::dfsadmin::SAFE_MODE_FORCED],
+        &[namenode::dfsadmin::SAFE_MODE_FORCED, fencing::effects::POWERED_OFF],
     ],
     milestones: zkfc::MILESTONES,
     waits: namenode::resources::WAITS,

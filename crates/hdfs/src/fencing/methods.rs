@@ -4,6 +4,8 @@
 
 use hadr_core::engine::time::SimDuration;
 
+use super::effects::ScriptEffect;
+
 /// The default sshd port.
 pub const SSH_PORT: u16 = 22;
 
@@ -170,14 +172,21 @@ pub fn always_fails(command: &str) -> bool {
 /// The assumed outcomes of fencing commands, which the simulator cannot run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shells {
-    rows: Vec<(String, Shell)>,
+    rows: Vec<Row>,
     default_duration: SimDuration,
 }
 
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Row {
+    command: String,
+    outcome: Shell,
+    effect: Option<ScriptEffect>,
+}
+
 impl Shells {
-    /// Parses lines of the form `command => success|failure|hang [after DURATION]`. A class is
-    /// written as in the method list. Unlisted commands take `default_duration` and succeed, unless
-    /// [`always_fails`] matches.
+    /// Parses lines of the form `command => success|failure|hang|kill|power-off [after DURATION]`.
+    /// A class is written as in the method list. Unlisted commands take `default_duration` and
+    /// succeed, unless [`always_fails`] matches.
     ///
     /// # Errors
     /// A line is malformed.
@@ -187,27 +196,40 @@ impl Shells {
         Ok(Shells { rows, default_duration })
     }
 
+    fn row(&self, command: &str) -> Option<&Row> {
+        self.rows.iter().find(|row| row.command == command.trim())
+    }
+
+    pub(super) fn effect(&self, command: &str) -> Option<ScriptEffect> {
+        self.row(command)?.effect
+    }
+
     fn outcome(&self, command: &str) -> Shell {
-        let command = command.trim();
-        if let Some((_, outcome)) = self.rows.iter().find(|row| row.0 == command) {
-            return *outcome;
+        if let Some(row) = self.row(command) {
+            return row.outcome;
         }
         let ends = if always_fails(command) { ShellEnd::Fails } else { ShellEnd::Succeeds };
         Shell { ends, after: self.default_duration }
     }
 }
 
-fn parse_row(line: &str, default_duration: SimDuration) -> Result<(String, Shell), String> {
+fn parse_row(line: &str, default_duration: SimDuration) -> Result<Row, String> {
     // The line is not quoted, because the command's arguments may include a password.
-    let syntax_error =
-        || "expected \"command => success|failure|hang [after DURATION]\" on each line".to_string();
+    let syntax_error = || {
+        "expected \"command => success|failure|hang|kill|power-off [after DURATION]\" on each line"
+            .to_string()
+    };
     let (command, outcome) = line.rsplit_once("=>").ok_or_else(syntax_error)?;
     let (end, after) = match outcome.split_once(" after ") {
         Some((end, text)) => (end, hadr_core::engine::config::parse_duration(text, None)?),
         None => (outcome, default_duration),
     };
-    let ends = ShellEnd::read(end.trim()).ok_or_else(syntax_error)?;
-    Ok((command.trim().to_string(), Shell { ends, after }))
+    let (ends, effect) = match end.trim() {
+        "kill" => (ShellEnd::Succeeds, Some(ScriptEffect::Kill)),
+        "power-off" => (ShellEnd::Succeeds, Some(ScriptEffect::PowerOff)),
+        end => (ShellEnd::read(end).ok_or_else(syntax_error)?, None),
+    };
+    Ok(Row { command: command.trim().to_string(), outcome: Shell { ends, after }, effect })
 }
 
 #[cfg(test)]

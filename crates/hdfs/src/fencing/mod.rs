@@ -4,6 +4,7 @@
 //! Upstream: Hadoop `FailoverController.tryGracefulFence`, `NodeFencer`, `SshFenceByTcpPort`,
 //! `ShellCommandFencer`.
 
+pub(crate) mod effects;
 pub mod methods;
 pub mod script;
 
@@ -14,6 +15,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::history::HistoryEvent;
 use hadr_core::protocol::Outbox;
 use hadr_core::rpc::hadoop_ipc::{
     CallId, CallOutcome, CallPolicy, Completion, ConnectionKey, IpcClient, ServerAddress,
@@ -23,7 +25,8 @@ use hadr_elector::fencing::{
     AfterCommand, Effect, Fenced, Fencing, FencingOptions, Input, Side, after_fuser, after_nc,
 };
 
-use self::methods::{Method, Methods, Shell, ShellEnd, Shells};
+use self::effects::{POWERED_OFF, ScriptEffect, ScriptEffects};
+use self::methods::{Method, Methods, SSH_PORT, Shell, ShellEnd, Shells};
 use super::api::ha_service::{HaRequest, HaService, RequestSource};
 use super::keys;
 use super::sshd::{Ssh, SshCommand, SshMessage};
@@ -34,6 +37,9 @@ pub const TAG_KINDS: u32 = 2;
 
 const SHELL: u32 = 0;
 const SSH_CONNECT: u32 = 1;
+
+/// Ensures that time passes before a hung script tries again, even if the host's clock runs fast.
+const RESUME_DELAY: SimDuration = SimDuration::from_millis(1);
 
 #[derive(Clone, Debug)]
 pub struct FencerSettings {
@@ -90,6 +96,7 @@ pub fn graceful_fence_timeout(config: &Config) -> SimDuration {
 #[derive(Clone)]
 pub struct Fencer {
     settings: Arc<FencerSettings>,
+    effects: ScriptEffects,
     tag_base: u32,
     request_source: RequestSource,
     run: Option<Run>,
@@ -109,10 +116,24 @@ struct Run {
 #[derive(Clone, Copy)]
 enum Pending {
     Graceful(CallId),
-    /// A shell command; one that hangs has no timer.
-    Shell,
+    /// A shell command; one that hangs permanently has no timer.
+    Shell(Script),
     /// A session with sshd.
     Ssh(Session),
+}
+
+/// What a running shell command does when its timer fires.
+#[derive(Clone, Copy)]
+enum Script {
+    Exits {
+        succeeded: bool,
+    },
+    Acts(ScriptEffect, HaTarget),
+    /// A temporary hang ends, and the command continues as configured.
+    Resumes {
+        method: usize,
+        side: Side,
+    },
 }
 
 #[derive(Clone, Copy)]
@@ -123,6 +144,7 @@ struct Session {
     timeout: Timer,
     /// The port of the NameNode to kill.
     port: Port,
+    has_key: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -149,7 +171,19 @@ impl Fencer {
         request_source: RequestSource,
         tag_base: u32,
     ) -> Fencer {
-        Fencer { settings, tag_base, request_source, run: None, ended: None, succeeded_on: None }
+        Fencer {
+            settings,
+            effects: ScriptEffects::NONE,
+            tag_base,
+            request_source,
+            run: None,
+            ended: None,
+            succeeded_on: None,
+        }
+    }
+
+    pub(crate) fn set_script_effects(&mut self, effects: ScriptEffects) {
+        self.effects = effects;
     }
 
     /// Begins to fence `source`.
@@ -206,7 +240,7 @@ impl Fencer {
     /// Handles a timer. Returns false if it is not this fencer's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         match (tag.kind.checked_sub(self.tag_base), self.run.as_ref().map(|run| run.pending)) {
-            (Some(SHELL), Some(Pending::Shell)) => self.advance(Input::Tried(tag.arg == 1), ctx),
+            (Some(SHELL), Some(Pending::Shell(script))) => self.on_script_timer(script, ctx),
             (Some(SSH_CONNECT), Some(Pending::Ssh(session))) => {
                 ctx.abort(session.conn);
                 self.advance(Input::Tried(false), ctx);
@@ -215,6 +249,30 @@ impl Fencer {
             (Some(_) | None, _) => return false,
         }
         true
+    }
+
+    fn on_script_timer(&mut self, script: Script, ctx: &mut Ctx<'_>) {
+        match script {
+            Script::Exits { succeeded } => self.advance(Input::Tried(succeeded), ctx),
+            Script::Acts(ScriptEffect::PowerOff, node) => {
+                let fields = [node.namenode.process.0.into(), 0, 0, 0];
+                ctx.record(HistoryEvent::Noted { name: POWERED_OFF.event_name(), fields });
+                ctx.cut_power(node.namenode.process);
+                self.advance(Input::Tried(true), ctx);
+            }
+            // The script has its own key. The sshd listens where `sshfence` expects it.
+            Script::Acts(ScriptEffect::Kill, node) => {
+                let mut methods = self.settings.methods_for(&node).list().iter();
+                let port = methods.rfind(|method| matches!(method, Method::Ssh { .. }));
+                let port = if let Some(Method::Ssh { port }) = port { *port } else { SSH_PORT };
+                self.connect_to_sshd(&node, Port(port), true, ctx);
+            }
+            Script::Resumes { method, side } => {
+                if let Some(result) = self.try_method(method, side, ctx) {
+                    self.advance(result, ctx);
+                }
+            }
+        }
     }
 
     /// The name of a timer of this fencer, for phases.
@@ -236,7 +294,7 @@ impl Fencer {
             ConnEvent::Connected => {
                 ctx.cancel(session.timeout);
                 let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
-                ctx.send::<Ssh>(conn, SshMessage::Open { authorized: self.settings.ssh_key });
+                ctx.send::<Ssh>(conn, SshMessage::Open { authorized: session.has_key });
                 self.wait_for(Session { stage: Stage::LoggingIn, timeout, ..session });
             }
             ConnEvent::Message(slot) => {
@@ -331,29 +389,44 @@ impl Fencer {
     fn try_method(&mut self, method: usize, side: Side, ctx: &mut Ctx<'_>) -> Option<Input> {
         let run = self.run.as_mut()?;
         let node = match side {
-            Side::Source => &run.source,
-            Side::Target => run.target.as_ref().unwrap_or(&run.source),
+            Side::Source => run.source,
+            Side::Target => run.target.unwrap_or(run.source),
         };
-        match &self.settings.methods_for(&run.source).list()[method] {
+        match self.settings.methods_for(&run.source).list()[method] {
             Method::Powershell => return Some(Input::Tried(false)),
             Method::Shell { outcome: Shell { ends, after } } => {
-                run.pending = Pending::Shell;
-                let tag = |succeeded: bool| Tag::with(self.tag_base + SHELL, succeeded.into());
-                match script::outcome_override(ctx).unwrap_or(*ends) {
-                    ShellEnd::Succeeds => drop(ctx.arm(*after, tag(true))),
-                    ShellEnd::Fails => drop(ctx.arm(*after, tag(false))),
-                    ShellEnd::Hangs => {}
+                let overridden = script::outcome_override(ctx);
+                let effect = self.effects.of(run.source.namenode.process, method);
+                let (script, delay) = match (overridden.unwrap_or((ends, None)), effect) {
+                    (_, Some(effect)) if overridden.is_none() => {
+                        (Script::Acts(effect, node), Some(after))
+                    }
+                    ((ShellEnd::Succeeds, _), _) => {
+                        (Script::Exits { succeeded: true }, Some(after))
+                    }
+                    ((ShellEnd::Fails, _), _) => (Script::Exits { succeeded: false }, Some(after)),
+                    ((ShellEnd::Hangs, remaining), _) => {
+                        (Script::Resumes { method, side }, remaining.map(|it| it + RESUME_DELAY))
+                    }
+                };
+                run.pending = Pending::Shell(script);
+                if let Some(delay) = delay {
+                    let succeeds = matches!(script, Script::Exits { succeeded: true });
+                    ctx.arm(delay, Tag::with(self.tag_base + SHELL, succeeds.into()));
                 }
             }
             Method::Ssh { port } => {
-                let conn = ctx.connect_by_name::<Ssh>(node.sshd, Port(*port));
-                let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
-                let port = Port(node.namenode.port);
-                run.pending =
-                    Pending::Ssh(Session { conn, stage: Stage::Connecting, timeout, port });
+                self.connect_to_sshd(&node, Port(port), self.settings.ssh_key, ctx);
             }
         }
         None
+    }
+
+    fn connect_to_sshd(&mut self, node: &HaTarget, port: Port, has_key: bool, ctx: &mut Ctx<'_>) {
+        let conn = ctx.connect_by_name::<Ssh>(node.sshd, port);
+        let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
+        let port = Port(node.namenode.port);
+        self.wait_for(Session { conn, stage: Stage::Connecting, timeout, port, has_key });
     }
 }
 

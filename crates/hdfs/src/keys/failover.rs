@@ -178,8 +178,9 @@ key_table! {
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/haadmin",
     }
-    /// Simulated results of fencing commands, one per line: `command => success|failure|hang [after
-    /// DURATION]`. Unlisted commands succeed. The simulator never runs the commands.
+    /// Simulated results of fencing commands, one per line: `command =>
+    /// success|failure|hang|kill|power-off [after DURATION]`. Unlisted commands succeed and stop
+    /// nothing. The simulator never runs the commands.
     HADR_FENCING_SHELL_OUTCOMES: &'static str {
         name: "hadr.fencing.shell.outcomes",
         unit: Plain,

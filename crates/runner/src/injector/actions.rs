@@ -14,7 +14,7 @@ use super::{Action, FaultInjector};
 use crate::targets::{TargetResolver, Victims};
 
 /// Assumed boot time of a server's firmware and kernel.
-const BOOT_TIME: SimDuration = SimDuration::from_secs(60);
+pub(super) const BOOT_TIME: SimDuration = SimDuration::from_secs(60);
 
 /// The state in which a fault keeps its target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

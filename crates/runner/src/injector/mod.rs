@@ -5,6 +5,7 @@
 mod actions;
 mod commands;
 mod effects;
+mod fenced_hosts;
 mod isolation;
 mod lasting;
 mod misconfiguration;
@@ -113,6 +114,8 @@ pub(super) struct FaultInjector {
     command_settle_time: Option<SimDuration>,
     /// Whether more faults may be added, in which case the plan is not finished.
     open: bool,
+    /// When supervision last restored power to each fenced host.
+    powered_on: OrdMap<HostId, SimTime>,
 }
 
 /// The context for resolving target names.
@@ -151,6 +154,7 @@ impl FaultInjector {
             records_causes: true,
             command_settle_time: scenario.finding.is_none().then_some(scenario.run.stability),
             open: false,
+            powered_on: OrdMap::new(),
         };
         injector.add(&scenario.faults);
         injector
@@ -207,7 +211,8 @@ impl FaultInjector {
     pub(super) fn first_due_of(&self, faults: &[Fault]) -> Option<SimTime> {
         let (states, schedule, build_inputs) =
             (Vec::new(), OrdMap::new(), self.build_inputs.clone());
-        let mut scratch = FaultInjector { states, schedule, build_inputs, ..*self };
+        let powered_on = OrdMap::new();
+        let mut scratch = FaultInjector { states, schedule, build_inputs, powered_on, ..*self };
         scratch.add(faults);
         scratch.next_due()
     }

@@ -46,6 +46,7 @@ impl FaultInjector {
         };
         let now = world.now();
         if state.fault.kind == Kind::Supervise {
+            self.power_on_fenced_hosts(&victims.processes, world, report);
             self.supervise(&victims.processes, world);
             self.enqueue(now + SUPERVISE_INTERVAL, Action::Step(index, nth + 1));
         } else if let Kind::Flap { down, up, .. } = state.fault.kind {

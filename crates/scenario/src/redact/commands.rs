@@ -113,7 +113,8 @@ pub(super) fn is_redacted(command: &str) -> bool {
 
 fn is_outcome(text: &str) -> bool {
     let (end, after) = text.split_once(" after ").unwrap_or((text, "0s"));
-    ["success", "failure", "hang"].contains(&end.trim()) && parse_duration(after, None).is_ok()
+    ["success", "failure", "hang", "kill", "power-off"].contains(&end.trim())
+        && parse_duration(after, None).is_ok()
 }
 
 /// Whether the command has no arguments other than an exit status or Hadoop's own variables.
