@@ -25,9 +25,11 @@ use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::accepted::Accepted;
+use super::runbook::{has_untested_step, is_in_every_run};
 use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
+use crate::simplifications::scripts;
 
 /// The arguments of [`Design::open`], which become the fields of the same names.
 pub(crate) struct DesignSpec<'a> {
@@ -116,9 +118,10 @@ impl SearchOptions<'_> {
 const HORIZON_MIN: SimDuration = SimDuration::from_secs(1_500);
 const HORIZON: &str = "run.horizon=";
 
-/// The faults of a finding, without set-up steps and the fuzzer's supervisor.
+/// The faults of a finding, without those of every run and the fuzzer's supervisor.
 fn generated_faults(finding: &Scenario) -> Vec<Fault> {
-    let is_generated = |fault: &&Fault| !fault.is_setup() && **fault != final_supervision();
+    let is_generated =
+        |fault: &&Fault| !is_in_every_run(fault, finding) && **fault != final_supervision();
     let mut plan: Vec<Fault> = finding.faults.iter().filter(is_generated).cloned().collect();
     for changed in plan.iter_mut().filter(|fault| fault.name == final_supervision().name) {
         // The fuzzer adds its own supervisor under this name.
@@ -198,6 +201,7 @@ impl Design {
                 searched.runs < 10 * searched.undecided,
                 "over 10% of runs ended with a liveness check pending; increase run.horizon",
             ),
+            (has_untested_step(&scenario, searched), "a runbook step had no fault; raise --runs"),
         ];
         Ok(reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason)))
     }
@@ -232,10 +236,11 @@ impl Design {
         Ok(())
     }
 
-    /// Loads the scenario, keeping only the faults that set it up.
+    /// Loads the scenario, keeping only the faults that set it up or start a fuzzed runbook.
     pub(crate) fn fault_free(&self, sets: &[String]) -> Result<Arc<Scenario>, Error> {
         let mut scenario = self.read(sets)?;
-        scenario.faults.retain(Fault::is_setup);
+        let kept = scenario.faults.iter().filter(|fault| is_in_every_run(fault, &scenario));
+        scenario.faults = kept.cloned().collect();
         Ok(Arc::new(scenario))
     }
 
@@ -384,6 +389,8 @@ impl Design {
         );
         let opened = opened.map_err(|reason| Error::build(&self.file, reason))?;
         let mut fault_space = scenario.fault_space(&self.vocabulary);
+        fault_space.commands.extend(scripts::fencing_faults(&scenario));
+        self.aim_at_runbook(&mut fault_space, options.base_seed)?;
         fault_space.commands.retain(|(command, arguments)| {
             opened.accepts_fault(&Kind::Admin {
                 command: command.clone(),

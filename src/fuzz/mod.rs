@@ -16,6 +16,7 @@
 
 pub(crate) mod accepted;
 pub(crate) mod design;
+pub(crate) mod runbook;
 pub(crate) mod store;
 
 use std::fmt;

@@ -41,6 +41,7 @@ mod first_steps;
 mod full_disks;
 mod fuzz;
 mod fuzz_designs;
+mod fuzz_runbooks;
 mod fuzz_triage;
 mod gates;
 mod hbase;

@@ -11,6 +11,7 @@ pub use crate::assessment::untested::{add_untested_services, untested_systems};
 pub use crate::assessment::verified_runs::{CellFigures, VerifiedRuns};
 use crate::cost::{AnnualCost, CostParts};
 pub use crate::failover_time::{ClientWait, FailoverSummary, failover_time};
+pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
 use crate::recovery::Figure;
 pub use crate::recovery::basis::is_assumed;
 pub use crate::recovery::stores::{SHARDED, STREAM_LAG, knows_stores_of};

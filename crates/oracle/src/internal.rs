@@ -4,6 +4,9 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::history::Position;
 use hadr_measure::evidence::Evidence;
 
+pub use crate::runbook::Replication;
+use crate::runbook::RunbookChecker;
+pub use crate::runbook::steps::{Action as RunbookAction, RunbookStep, StepLog, StepSpan};
 use crate::sometimes::Reached;
 use crate::{Oracle, Violation};
 
@@ -21,4 +24,10 @@ pub fn cited_positions(mut oracle: Oracle, end: SimTime, violation: &Violation) 
     oracle.checkers.finish(end, &mut oracle.findings);
     let mut all = oracle.findings.violations.iter().zip(oracle.findings.cited);
     all.find(|(found, _)| *found == violation).map(|(_, cited)| cited).unwrap_or_default()
+}
+
+/// Tolerates the loss of unreplicated writes in a site failover, and checks for divergence.
+/// `services` is in the order of `ServiceName`.
+pub fn check_runbooks(oracle: &mut Oracle, services: impl IntoIterator<Item = Replication>) {
+    oracle.findings.runbook = Some(Box::new(RunbookChecker::new(services.into_iter().collect())));
 }

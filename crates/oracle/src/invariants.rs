@@ -63,6 +63,11 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "statestored-publishes-while-active" => "sent an update while it was standby",
         "statestored-waits-for-heartbeats" => "marked a subscriber as failed too early",
         "subscriber-follows-active" => "applied an outdated update, or one from a standby",
+        "site-fence-is-confirmed" => "treated a site as closed before all its servers confirmed",
+        "site-copy-is-complete" => "continued a failback although a copy job had not succeeded",
+        "site-switchover-loses-nothing" => "promoted a database that could still miss commits",
+        "site-lease-moves-with-majority" => "took over a lease without a majority of the arbiters",
+        "site-serves-with-lease" => "accepted a request without grants from a majority of arbiters",
         _ => "violated this invariant of its model",
     };
     format!("{process} {action}")

@@ -17,6 +17,7 @@ mod members;
 mod notation;
 pub mod process;
 pub mod role;
+mod runbook;
 pub mod service;
 pub mod session;
 pub mod sometimes;
@@ -132,6 +133,8 @@ pub struct Findings {
     /// The log positions that each of `violations` concerns.
     cited: Vec<Vec<Position>>,
     gaps: Vec<Gap>,
+    /// `None` unless the scenario's runbook is fuzzed.
+    runbook: Option<Box<runbook::RunbookChecker>>,
 }
 
 impl Findings {
@@ -269,11 +272,17 @@ impl Oracle {
         let adjusted = self.formats.offset_term(decoded);
         let decoded = adjusted.as_ref().unwrap_or(decoded);
         self.checkers.observe(entry, decoded, &mut self.findings);
+        if let Some(runbook) = &mut self.findings.runbook
+            && let Some(evidence) = runbook.observe(entry, decoded, &self.findings.names)
+        {
+            self.findings.report(entry.at, runbook::DIVERGENCE, evidence);
+        }
     }
 
     /// Whether any liveness condition is unmet but still within its grace period.
     pub fn has_pending_checks(&self, now: SimTime) -> bool {
         self.checkers.await_any(now)
+            || self.findings.runbook.as_ref().is_some_and(|runbook| runbook.is_in_progress())
     }
 
     /// Reports a violation of a model's own invariant. `name` is `model/<name>`.
@@ -291,7 +300,8 @@ impl Oracle {
     /// Returns the violations in time order, and the reasons why any check was inconclusive.
     pub fn finish(mut self, end: SimTime) -> (Vec<Violation>, Vec<Gap>) {
         self.checkers.finish(end, &mut self.findings);
-        let Findings { mut violations, gaps, .. } = self.findings;
+        let Findings { mut violations, mut gaps, runbook, .. } = self.findings;
+        gaps.extend(runbook.and_then(|runbook| runbook.unfinished()));
         violations.sort_by_key(|violation| (violation.at, violation.property));
         (violations, gaps)
     }

@@ -15,6 +15,7 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, Position, ResourceName, Role, Term};
 use hadr_core::model::{Registry, TracepointSpec};
 use hadr_faults::Trigger;
+use hadr_oracle::internal::StepLog;
 
 /// Size of the feature bitmap.
 const FEATURES: usize = 1 << 16;
@@ -113,6 +114,7 @@ pub struct Coverage {
     after_crash: OrdMap<Tracepoint, Step>,
     /// Why each process last exited.
     exits: OrdMap<ProcessId, &'static str>,
+    pub(crate) runbook_steps: StepLog,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -147,6 +149,7 @@ impl Coverage {
             injected_faults: Vec::new(),
             after_crash: OrdMap::new(),
             exits: OrdMap::new(),
+            runbook_steps: StepLog::default(),
         }
     }
 
@@ -286,6 +289,7 @@ impl Coverage {
 
     pub(super) fn observe(&mut self, at: SimTime, by: ProcessId, event: &HistoryEvent) {
         self.follow_election(event);
+        self.runbook_steps.observe(at, by, event);
         match *event {
             HistoryEvent::RoleClaimed { role, .. } => {
                 let held = &mut self.holders[role as usize];

@@ -3,7 +3,9 @@
 use hadr_core::history::EventName;
 use hadr_core::model::{Names, Registry};
 use hadr_measure::evidence::{Evidence, NamedEvent};
+use hadr_oracle::internal::StepSpan;
 
+use crate::coverage::Coverage;
 pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::Record;
 use crate::session::Session;
@@ -30,4 +32,9 @@ pub fn names(session: &Session) -> &Names {
 
 pub fn registry(session: &Session) -> &Registry {
     &session.registry
+}
+
+/// The steps of site failovers and failbacks in a fuzzing run, in the order in which they began.
+pub fn runbook_steps(coverage: &Coverage) -> &[StepSpan] {
+    coverage.runbook_steps.spans()
 }

@@ -32,6 +32,7 @@ pub mod pending;
 pub mod piped;
 pub mod record;
 mod released_text;
+mod replication;
 #[doc(hidden)]
 pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]

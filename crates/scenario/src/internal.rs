@@ -2,7 +2,7 @@
 
 pub use crate::data_damage::{DataDamage, corruption_delay};
 pub use crate::reader::request::{Reading, Request};
-pub use crate::reader::runbook::client_restart_time;
+pub use crate::reader::runbook::{RunbookList, client_restart_time, fuzzed_runbook};
 pub use crate::reader::upstream_values::{
     NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent,
 };

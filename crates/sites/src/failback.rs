@@ -7,7 +7,10 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::mutation;
 use hadr_rdbms::api::{Instances, QueryResult, Reply, Statement, Status};
+
+use crate::action_checks::DatabaseReports;
 
 const POLL: u32 = 0x80;
 const QUERY_TIMEOUT: u32 = 0x81;
@@ -37,6 +40,7 @@ pub(super) struct DatabaseFailback {
     statuses: Vec<Option<Status>>,
     stage: Stage,
     deadline: Timer,
+    reports: DatabaseReports,
 }
 
 impl DatabaseFailback {
@@ -50,6 +54,7 @@ impl DatabaseFailback {
             statuses: vec![None; servers.len()],
             stage: Stage::Idle,
             deadline: Timer::NONE,
+            reports: DatabaseReports::default(),
         }
     }
 
@@ -111,11 +116,14 @@ impl DatabaseFailback {
             Stage::Demoting(_) if home_status.writable => self.stage = Stage::Promoting,
             Stage::Demoting(old_primary) => {
                 let Some(old_status) = &self.statuses[old_primary] else { return };
-                if old_status.writable {
-                    self.servers.send(old_primary, Statement::StandDown, ctx);
-                } else if old_status.applied == home_status.applied {
+                // A commit that the home server lacks at its promotion is lost.
+                let is_drained = !old_status.writable && old_status.applied == home_status.applied;
+                if mutation!("sites/switchover-without-drain", is_drained, true) {
+                    ctx.check(self.reports.may_switch_over(old_primary, self.home));
                     self.servers.send(self.home, Statement::Promote, ctx);
                     self.stage = Stage::Promoting;
+                } else if old_status.writable {
+                    self.servers.send(old_primary, Statement::StandDown, ctx);
                 }
             }
             Stage::Promoting if home_status.writable => {
@@ -137,6 +145,9 @@ impl DatabaseFailback {
     }
 
     fn on_response(&mut self, (index, reply): QueryResult, ctx: &mut Ctx<'_>) -> bool {
+        if let Some(Reply::Status(status)) = &reply {
+            self.reports.on_status(index, status.writable, status.applied);
+        }
         self.statuses[index] = match reply {
             Some(Reply::Status(status)) => Some(status),
             Some(_) | None => None,

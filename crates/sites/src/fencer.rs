@@ -6,6 +6,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 
+use super::action_checks::ClosedServers;
 use super::firewall::{FIREWALL_PORT, FirewallAdmin, Rule, Rules};
 
 pub(super) const FENCE_RETRY: u32 = 0x40;
@@ -33,11 +34,13 @@ pub(super) struct Fencer {
     rules: Rules,
     unconfirmed: OrdMap<ProcessId, Delivery>,
     retry: Timer,
+    pub(super) closed: ClosedServers,
 }
 
 impl Fencer {
     pub(super) fn new() -> Fencer {
-        Fencer { rules: Rules::default(), unconfirmed: OrdMap::new(), retry: Timer::NONE }
+        let (rules, closed) = Default::default();
+        Fencer { rules, unconfirmed: OrdMap::new(), retry: Timer::NONE, closed }
     }
 
     /// Resends the stored rules, because a restart loses their confirmations.
@@ -106,7 +109,7 @@ impl Fencer {
                 ctx.send::<FirewallAdmin>(conn, *rule);
             }
             ConnEvent::Message(slot) => {
-                ctx.discard(slot);
+                self.closed.on_confirmed(server, ctx.take::<FirewallAdmin>(slot));
                 ctx.close(conn);
                 self.unconfirmed.remove(&server);
             }
@@ -116,6 +119,9 @@ impl Fencer {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 *delivery = Delivery { conn: None, is_stopped: event == ConnEvent::Refused };
+                if event == ConnEvent::Refused {
+                    self.closed.on_refused(server);
+                }
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }

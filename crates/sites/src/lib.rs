@@ -3,6 +3,7 @@
 //! Based on Google's SRE book ("Being On-Call") and Route 53 ARC. Each system's own crate
 //! replicates its data.
 
+mod action_checks;
 mod client_restarts;
 mod data_damage;
 mod failback;

@@ -221,6 +221,16 @@ pub(super) const DEMOTED: EventSpec = EventSpec {
     phrase: "made the superseded primary {0p} read-only",
     headline: true,
 };
+/// A step of a runbook began. The actions are in the order of `runbook::Action`.
+pub(super) const STEP_BEGAN: EventSpec = EventSpec {
+    name: "sites/step",
+    phrase: "began {0:failover|failback} step {1}: \
+             {2:prepare|fence|stop-writers|promote|catch-up|verify|redirect|restart-clients}",
+    headline: false,
+};
+/// A runbook was completed, cancelled or aborted.
+pub(super) const RUNBOOK_ENDED: EventSpec =
+    EventSpec { name: "sites/runbook-ended", phrase: "ended the runbook", headline: false };
 /// A copy or verification did not succeed in time.
 pub(super) const STEP_FAILED: EventSpec =
     EventSpec { name: "sites/step-failed", phrase: "runbook step {0} timed out", headline: true };
@@ -281,7 +291,7 @@ const FAILBACK: CommandSpec = CommandSpec {
 /// The registry entry for site failover.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 9,
+    model_version: 10,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -348,6 +358,8 @@ pub const SYSTEM: System = System {
         LEASE_LOST,
         LEASE_REQUESTED,
         CLIENT_RESTARTED,
+        STEP_BEGAN,
+        RUNBOOK_ENDED,
     ]],
     milestones: &[],
     waits: &[],

@@ -400,10 +400,14 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         print_stderr("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
     }
     let is_unguided = args.swarm || args.sweep.is_some();
-    if is_unguided && !design.read(&[])?.is_architecture() && !args.output.style.quiet {
+    let has_dropped_faults = design.fault_free(&[])?.faults != design.read(&[])?.faults;
+    if is_unguided && has_dropped_faults && !args.output.style.quiet {
         print_stderr(
             "note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them",
         );
+    }
+    for warning in crate::simplifications::scripts::fuzzing_warnings(&design.read(&[])?) {
+        print_stderr(&format!("warning: {warning}"));
     }
     if args.past_known {
         design.patch_known_bugs()?;

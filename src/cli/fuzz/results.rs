@@ -50,6 +50,7 @@ impl Results<'_> {
             output.print(&report::run::text::run(record, options));
         }
         let mut page = report::fuzz::text::statistics(&self.searched.report, paint);
+        page += &report::fuzz::runbook::text(&self.design.step_coverage(&self.searched.report));
         page += &causes::accepted_text(&self.design.accepted, &self.searched.causes);
         if self.findings.is_empty() {
             page += self.nothing_found();
@@ -94,6 +95,7 @@ impl Results<'_> {
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
         let mut json = report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
         causes::extend_json(&mut json, &self.design.accepted, &self.searched.causes);
+        report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
         self.hypothetical.label_json(json)
     }
 

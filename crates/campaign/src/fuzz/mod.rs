@@ -13,6 +13,7 @@ mod corpus;
 mod fault_class;
 pub mod neighbours;
 mod procedure;
+pub(crate) mod runbook;
 mod sweep;
 mod symptom;
 mod tracepoint_corpus;
@@ -30,6 +31,7 @@ use hadr_oracle::sometimes::GOALS;
 use hadr_oracle::{Gap, Violation};
 use hadr_runner::coverage::{Coverage, FaultPhase};
 use hadr_runner::{CheckedRun, Session, SharedPrefix};
+use hadr_scenario::internal::fuzzed_runbook;
 
 use self::cause::{CauseGroup, Causes};
 use self::corpus::{Corpus, CorpusEntry};
@@ -266,21 +268,25 @@ impl Search<'_> {
         let world = fault_free.world();
         let processes = (0..).map(ProcessId).take(world.process_count());
         let names = Vec::from_iter(processes.map(|id| world.process_name(id).to_string()));
+        let runbook = fuzzed_runbook(fault_free.scenario());
         let mut round = 0;
         while report.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
             let left = (self.runs - report.runs).div_ceil(FORKS).min(BRANCHES);
             let branches =
                 Vec::from_iter((round * BRANCHES..round * BRANCHES + left).map(|ordinal| {
-                    let is_planned = !procedure::is_procedure_branch(ordinal);
+                    let is_planned = runbook.is_none() && !procedure::is_procedure_branch(ordinal);
                     (
                         ordinal,
                         is_planned.then(|| self.branch((&reached, &corpus), &fault_free, ordinal)),
                     )
                 }));
             let explore = |(ordinal, branch): &(u64, Option<Branch>)| {
-                let trials = match branch {
-                    Some(branch) => self.explore(branch),
-                    None => self.interrupt_procedure((&reached, &corpus), &names, *ordinal),
+                let trials = match (branch, runbook) {
+                    (Some(branch), _) => self.explore(branch),
+                    (None, Some(list)) => {
+                        self.interrupt_runbook((&reached, &corpus), list, *ordinal)
+                    }
+                    (None, None) => self.interrupt_procedure((&reached, &corpus), &names, *ordinal),
                 };
                 self.diagnose(trials?, triage)
             };
@@ -454,6 +460,7 @@ impl Search<'_> {
         for hit in result.behaviour.hits() {
             *report.hits.entry(*hit).or_default() += 1;
         }
+        runbook::count_steps(&result, &plan, report);
         for goal in result.reached.goals() {
             *report.reached.entry(goal).or_default() += 1;
         }

@@ -10,6 +10,7 @@ use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName, kind};
 
+use crate::runbook::Loss;
 use crate::{Checker, Evidence, Findings, Property};
 
 pub const PROPERTY: Property = Property {
@@ -24,6 +25,27 @@ pub(crate) struct AckedWrites {
     writing: OrdMap<OpId, ServiceName>,
     acknowledged: PackedLog<(OpId, EventId)>,
     missing: OrdMap<(ServiceName, OpId), (SimTime, EventId)>,
+}
+
+impl AckedWrites {
+    /// Applies only if a runbook is fuzzed. Returns a remark on each service's remaining loss.
+    fn remove_losses_within_rpo(
+        &mut self,
+        findings: &Findings,
+    ) -> OrdMap<ServiceName, &'static str> {
+        let mut remarks = OrdMap::new();
+        let Some(runbook) = &findings.runbook else { return remarks };
+        self.missing.retain(|(service, op), _| {
+            let remark = match runbook.classify_loss(*service, *op) {
+                Loss::WithinRpo => return false,
+                Loss::BeyondRpo => " (beyond the RPO of a failover)",
+                Loss::InFailback => " (missing after a failback)",
+            };
+            remarks.entry(*service).or_insert(remark);
+            true
+        });
+        remarks
+    }
 }
 
 impl Checker for AckedWrites {
@@ -47,6 +69,7 @@ impl Checker for AckedWrites {
     }
 
     fn finish(&mut self, _end: SimTime, findings: &mut Findings) {
+        let remarks = self.remove_losses_within_rpo(findings);
         if self.missing.is_empty() {
             return;
         }
@@ -59,9 +82,10 @@ impl Checker for AckedWrites {
             }
         }
         for (service, (at, events, count)) in lost {
+            let remark = remarks.get(&service).copied().unwrap_or_default();
             let service = findings.names.service(service);
             let writes = if count == 1 { "write" } else { "writes" };
-            let claim = format!("{service} lost {count} acknowledged {writes}");
+            let claim = format!("{service} lost {count} acknowledged {writes}{remark}");
             findings.report(at, PROPERTY.name, Evidence { claim, events });
         }
     }

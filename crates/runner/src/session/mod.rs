@@ -160,13 +160,14 @@ impl Session {
             let next = numbers.len();
             groups[placed.process.index()] = *numbers.entry(&placed.group).or_insert(next);
         }
-        let oracle = Oracle::new(oracle::Names {
+        let mut oracle = Oracle::new(oracle::Names {
             processes: processes.into(),
             groups: groups.into(),
             resources: names.resources.clone().into(),
             services: names.services.clone().into(),
         })
         .with_notations(super::event_text::notations(&names).collect());
+        super::replication::set_up(&mut oracle, &scenario, &registry, &names);
         let injector = FaultInjector::plan(&scenario, names.clone(), seed);
         let audit_names: Vec<EventName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();

@@ -138,6 +138,11 @@ pub(super) const RUNBOOK: &[Field] = &[
         Shape::Flag,
         "fence a site when it returns, and demote a superseded database primary; default: true",
     ),
+    Field::optional(
+        "fuzz",
+        Shape::OneOf(&["failover", "failback", "none"]),
+        "the steps into which `hadr fuzz` injects faults, after the scenario's own; default: none",
+    ),
 ];
 
 const fn step(actions: &'static [&'static str]) -> [Field; 4] {

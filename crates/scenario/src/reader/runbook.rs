@@ -13,6 +13,8 @@ use crate::syntax::tree::Node;
 
 const FAMILY: &str = "sites";
 const RESTART_CLIENTS: &str = "restart-clients";
+/// Holds the `fuzz` field. No model reads it.
+const FUZZED: &str = "hadr.runbook.fuzz";
 const STEPS_MAX: usize = 100;
 
 impl Scenario {
@@ -44,7 +46,26 @@ pub(super) fn read_runbook(root: Fields<'_>, settings: &mut Settings) -> Result<
         let is_on = runbook.node(field).is_none() || runbook.flag(field);
         keys.insert(key.to_string(), is_on.to_string());
     }
+    if let Some(list) = runbook.text("fuzz") {
+        keys.insert(FUZZED.to_string(), list.to_string());
+    }
     Ok(())
+}
+
+/// One of the two lists of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunbookList {
+    Failover,
+    Failback,
+}
+
+/// The list at whose steps the fuzzer aims its faults, if `runbook.fuzz` names one.
+pub fn fuzzed_runbook(scenario: &Scenario) -> Option<RunbookList> {
+    match scenario.settings.families.get(FAMILY)?.keys.get(FUZZED)?.as_str() {
+        "failover" => Some(RunbookList::Failover),
+        "failback" => Some(RunbookList::Failback),
+        _ => None,
+    }
 }
 
 fn read_steps(field: &str, list: &Node) -> Result<Vec<Step>, SpannedError> {

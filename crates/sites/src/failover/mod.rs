@@ -17,6 +17,7 @@ use hadr_core::rpc::hadoop_ipc::CallPolicy;
 use hadr_rdbms::api::{MYSQL_PORT, MySql, Packet, Statement};
 use steps::{Direction, Execution};
 
+use super::action_checks::CopyPass;
 use super::client_restarts::{ClientRestarts, RESTART_RETRY};
 use super::failback::DatabaseFailback;
 use super::fencer::{Change, FENCE_RETRY, Fencer};
@@ -105,6 +106,7 @@ pub(super) struct SiteFailover {
     /// The server being promoted, and the connection to it.
     promoting: Option<(ProcessId, Conn)>,
     commands: PendingCommands,
+    copy_pass: CopyPass,
     /// `None` if there is no initial primary to restore.
     failback: Option<DatabaseFailback>,
     /// The server that this process promoted last.
@@ -152,6 +154,7 @@ impl SiteFailover {
             task_timer: Timer::NONE,
             promoting: None,
             commands: PendingCommands::default(),
+            copy_pass: CopyPass::default(),
             promoted: None,
             execution: None,
             step_timer: Timer::NONE,
@@ -384,7 +387,11 @@ impl SiteFailover {
             return self.on_firewall_response(ctx);
         }
         if let Some(copied) = self.commands.on_connection(conn, event, ctx) {
-            return copied.into_iter().for_each(|succeeded| self.on_copied(succeeded, ctx));
+            if let Some(succeeded) = copied {
+                self.copy_pass.on_ended(succeeded);
+                self.on_copied(succeeded, ctx);
+            }
+            return;
         }
         if self.promoting.is_none_or(|(_, promoting)| promoting != conn) {
             if let Some(databases) = &mut self.failback {

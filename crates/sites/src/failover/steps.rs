@@ -7,15 +7,17 @@ use std::sync::Arc;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
 use hadr_routing::proxy::api::StatsCommand;
 
 use super::{RUNBOOK_STEP, STEP_TIMEOUT, SiteFailover, Stage};
+use crate::action_checks::CopyPass;
 use crate::fencer::Change;
 use crate::runbook::{Action, Step};
 use crate::system::{
     FAILBACK_COMPLETED, FAILOVER_CANCELLED, FENCE_FAILED, FENCED, LEASE_REQUESTED, MOVED,
-    RUNBOOK_ABORTED, STEP_FAILED, SWITCHED,
+    RUNBOOK_ABORTED, RUNBOOK_ENDED, STEP_BEGAN, STEP_FAILED, SWITCHED,
 };
 
 /// Time allowed for the responses to a health check within a step.
@@ -106,6 +108,7 @@ impl SiteFailover {
     fn begin_step(&mut self, ctx: &mut Ctx<'_>) {
         while let Some((execution, step)) = self.current() {
             if self.is_needed(execution, step.action) {
+                self.record_step(ctx);
                 let duration = match (&mut self.operator, step.duration) {
                     (Some(operator), median) if median != Some(SimDuration::ZERO) => {
                         Some(operator.sample_step(median, ctx))
@@ -127,6 +130,13 @@ impl SiteFailover {
         self.end_runbook(ctx);
     }
 
+    fn record_step(&self, ctx: &mut Ctx<'_>) {
+        let Some((execution, step)) = self.current() else { return };
+        let is_failback = execution.direction == Direction::Failback;
+        let fields = [is_failback.into(), execution.step as u64 + 1, step.action as u64, 0];
+        ctx.record(HistoryEvent::Noted { name: STEP_BEGAN.event_name(), fields });
+    }
+
     fn end_step(&mut self, ctx: &mut Ctx<'_>) {
         self.stop_waiting(ctx);
         self.progress().step += 1;
@@ -142,6 +152,7 @@ impl SiteFailover {
     }
 
     fn end_runbook(&mut self, ctx: &mut Ctx<'_>) {
+        Self::record(RUNBOOK_ENDED, 0, ctx);
         self.execution = None;
         ctx.cancel(self.task_timer);
         (self.stage, self.failed_checks) = (Stage::Watching, 0);
@@ -229,7 +240,9 @@ impl SiteFailover {
                 let mut done = self.plan.runbook.failback.iter().take(index);
                 let is_final = done.any(|step| step.action == Action::StopWriters);
                 let final_jobs = if is_final { &site.stream_jobs[..] } else { &[] };
-                self.commands.copy(&site.jobs_from(from), final_jobs, ctx);
+                let jobs = site.jobs_from(from);
+                self.copy_pass = CopyPass::of(&jobs);
+                self.commands.copy(&jobs, final_jobs, ctx);
                 self.on_copied(true, ctx); // There may be no jobs.
             }
             (Direction::Failback, Action::Promote) => {
@@ -333,6 +346,7 @@ impl SiteFailover {
         let step = step.expect("every runbook has a redirect step");
         let (wait, start) = (Wait::Lease(to), Execution::new(direction, self.site));
         self.execution = Some(Execution { step, wait, is_committed: true, ..start });
+        self.record_step(ctx);
     }
 
     pub(super) fn on_lease_transferred(&mut self, ctx: &mut Ctx<'_>) {
@@ -398,8 +412,9 @@ impl SiteFailover {
             Self::record(FENCED, site as u64 + 1, ctx);
         }
         if let Some(Execution { wait: Wait::Firewalls, from, .. }) = self.execution
-            && is_closed(from)
+            && mutation!("sites/fence-without-confirmation", is_closed(from), true)
         {
+            ctx.check(self.fencer.closed.may_end_fence(&self.plan.sites[from].firewalls));
             Self::record(FENCED, from as u64 + 1, ctx);
             self.end_step(ctx);
         }
@@ -418,9 +433,14 @@ impl SiteFailover {
         let has_failed = had_failed || !succeeded;
         if !self.commands.copies_finished() {
             self.progress().wait = Wait::Copies(has_failed);
-        } else if has_failed {
-            self.pause(Wait::Retry, RETRY_DELAY, ctx);
-        } else if step.action == Action::Verify {
+            return;
+        }
+        // Whatever a failed job did not copy would be left behind by the redirection.
+        if mutation!("sites/ignore-failed-copy", has_failed, false) {
+            return self.pause(Wait::Retry, RETRY_DELAY, ctx);
+        }
+        ctx.check(self.copy_pass.may_continue());
+        if step.action == Action::Verify {
             self.probe(ctx);
         } else {
             self.end_step(ctx);

@@ -17,6 +17,7 @@ use hadr_rdbms::internal::DELAYED_PROMOTION;
 use super::placement::Leases;
 use super::transfer::{Progress, Transfer};
 use super::{ARBITER_PORT, LeaseId, Message, SiteLease};
+use crate::action_checks::Grants;
 use crate::system::{LEASE_ACQUIRED, LEASE_LOST};
 use crate::wrapper::forward_to_server;
 
@@ -59,6 +60,7 @@ pub(super) struct Holder {
     sessions: OrdMap<Conn, LeaseId>,
     /// `None` unless the server is a database.
     promotion: Option<Transfer>,
+    grants: Grants,
 }
 
 impl Holder {
@@ -72,6 +74,7 @@ impl Holder {
             sessions: OrdMap::new(),
             promotion: leases.transfer_by(process),
             leases: Arc::new(leases),
+            grants: Grants::default(),
         }
     }
 
@@ -107,6 +110,7 @@ impl Holder {
             self.links[arbiter].has_answered = true;
             let until = sent.after(self.leases.duration);
             for lease in leases {
+                self.grants.on_granted(lease, arbiter, sent);
                 // A grant that crossed a release is no longer on the arbiter's record.
                 let vote = &mut self.state(lease).votes[arbiter];
                 if vote.released < Some(sent) {
@@ -115,6 +119,7 @@ impl Holder {
                 self.count_votes(lease, ctx);
             }
         } else if let Message::Recall(lease) = message {
+            self.grants.on_recalled(lease, arbiter);
             self.state(lease).votes[arbiter] = Vote { until: now, released: Some(now) };
             self.count_votes(lease, ctx);
             ctx.send::<SiteLease>(conn, Message::Release(lease));
@@ -186,6 +191,8 @@ impl Holder {
                     ctx.discard(slot);
                     return self.reset(conn, ctx);
                 }
+                let (needed, now) = ((lease, self.leases.duration), ctx.now().monotonic);
+                ctx.check(self.grants.may_serve(needed, self.links.len(), now));
                 self.sessions.insert(conn, lease);
             }
         }

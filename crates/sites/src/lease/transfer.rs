@@ -8,8 +8,10 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::mutation;
 
 use super::{ARBITER_PORT, Assignment, LeaseId, Message, SiteLease};
+use crate::action_checks::Settlements;
 
 /// Outside the range of any server's own tags.
 const RETRY: u32 = 0x00ff_f010;
@@ -52,13 +54,15 @@ pub(crate) struct Transfer {
     request: Option<Request>,
     deliveries: Vec<Delivery>,
     retry: Timer,
+    settlements: Settlements,
 }
 
 impl Transfer {
     pub(super) fn new(lease: LeaseId, arbiters: &[ProcessId]) -> Transfer {
         let delivery = |&arbiter| Delivery { arbiter, conn: None, is_confirmed: false };
         let deliveries = arbiters.iter().map(delivery).collect();
-        Transfer { lease, request: None, deliveries, retry: Timer::NONE }
+        let settlements = Settlements::default();
+        Transfer { lease, request: None, deliveries, retry: Timer::NONE, settlements }
     }
 
     /// Continues the last transfer when the process starts.
@@ -117,6 +121,7 @@ impl Transfer {
             return Progress::Handled;
         };
         ctx.close(conn);
+        self.settlements.on_settled(delivery.arbiter, current.owner);
         (delivery.conn, delivery.is_confirmed) = (None, true);
         if request.is_complete {
             return Progress::Handled;
@@ -129,9 +134,12 @@ impl Transfer {
         }
 
         let confirmed = self.deliveries.iter().filter(|delivery| delivery.is_confirmed).count();
-        if confirmed <= self.deliveries.len() / 2 {
+        // The old owner needs a majority too, so one of these arbiters has ended its lease.
+        let has_majority = self.deliveries.len() / 2 < confirmed;
+        if !mutation!("sites/transfer-without-majority", has_majority, true) {
             return Progress::Handled;
         }
+        ctx.check(self.settlements.may_take_over(current.owner, self.deliveries.len()));
         self.save(Request { is_complete: true, ..request }, ctx);
         Progress::Completed
     }

@@ -1,0 +1,176 @@
+//! Checks what a site failover or failback promises, in scenarios that set `runbook.fuzz`.
+//!
+//! A failover may lose the writes that were not yet replicated, and a failback may lose none. After
+//! either, the site that the applications have left must accept no more of their writes.
+
+mod recovery_points;
+pub(crate) mod steps;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::id::{EventId, ProcessId};
+use hadr_core::engine::time::SimTime;
+use hadr_core::history::{HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
+
+pub use self::recovery_points::Replication;
+use self::recovery_points::{RecoveryPoints, Write};
+use self::steps::{Action, RunbookStep, StepLog};
+use crate::{Evidence, Gap, Names};
+
+pub(crate) const DIVERGENCE: &str = "site/no-divergence";
+
+/// A write that has been invoked.
+#[derive(Clone, Copy, Debug)]
+struct Request {
+    invoked: SimTime,
+    /// Set by the acknowledgement.
+    write: Option<Write>,
+}
+
+/// The site that served a client's latest write.
+#[derive(Clone, Copy, Debug)]
+struct Served {
+    event: EventId,
+    resource: ResourceName,
+    site: ProcessId,
+}
+
+/// What explains an acknowledged write that the audit did not find.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Loss {
+    WithinRpo,
+    BeyondRpo,
+    /// A failback began after the write was sent, or was in progress.
+    InFailback,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct RunbookChecker {
+    /// By `ServiceName`.
+    replication: Arc<[Replication]>,
+    steps: StepLog,
+    recovery_points: RecoveryPoints,
+    requests: OrdMap<OpId, Request>,
+    served: Option<Served>,
+    /// The site to which each group of applications is routed.
+    routes: OrdMap<ResourceName, ProcessId>,
+    /// When, and in which event, the applications left each other site.
+    left: OrdMap<(ResourceName, ProcessId), (SimTime, EventId)>,
+    /// Whether the next promotion belongs to a failover. A lease can delay it beyond its step.
+    expects_promotion: bool,
+}
+
+impl RunbookChecker {
+    pub(crate) fn new(replication: Arc<[Replication]>) -> RunbookChecker {
+        RunbookChecker {
+            replication,
+            steps: StepLog::default(),
+            recovery_points: RecoveryPoints::default(),
+            requests: OrdMap::new(),
+            served: None,
+            routes: OrdMap::new(),
+            left: OrdMap::new(),
+            expects_promotion: false,
+        }
+    }
+
+    /// Returns the evidence if the event violates [`DIVERGENCE`].
+    #[inline(never)]
+    pub(crate) fn observe(
+        &mut self,
+        entry: &Stamped,
+        event: &HistoryEvent,
+        names: &Names,
+    ) -> Option<Evidence> {
+        self.steps.observe(entry.at, entry.by, event);
+        if let HistoryEvent::Invoked { op, write: true, .. } = *event {
+            self.requests.insert(op, Request { invoked: entry.at, write: None });
+        } else if let HistoryEvent::Reached { resource, holder, write: true } = *event {
+            self.served = Some(Served { event: entry.event, resource, site: holder });
+        } else if let HistoryEvent::Ended { service, op, outcome: Outcome::Served } = *event {
+            return self.on_acknowledged(entry, (service, op), names);
+        } else if let HistoryEvent::Led { resource, to } = *event {
+            self.on_routed(entry, resource, to, names);
+        } else if let HistoryEvent::RoleWrote { resource, position, .. } = *event {
+            self.recovery_points.on_commit(resource, position, entry.at);
+        } else if let HistoryEvent::CopyPromoted { resource, position } = *event {
+            let is_failover = std::mem::take(&mut self.expects_promotion);
+            self.recovery_points.on_promoted((resource, position), is_failover, entry.at);
+        } else if let Some(step) = RunbookStep::begun_by(event) {
+            if step.action == Action::Promote {
+                self.expects_promotion = !step.is_failback;
+            }
+        } else if let HistoryEvent::Noted { name, fields: [_, age_ns, ..] } = *event
+            && self.replication.contains(&Replication::Copies(name))
+        {
+            let snapshot = SimTime::from_nanos(entry.at.as_nanos().saturating_sub(age_ns));
+            self.recovery_points.on_copied(name, entry.by, snapshot);
+        }
+        None
+    }
+
+    fn on_acknowledged(
+        &mut self,
+        entry: &Stamped,
+        (service, op): (ServiceName, OpId),
+        names: &Names,
+    ) -> Option<Evidence> {
+        let request = self.requests.get_mut(&op)?;
+        let served = self.served.filter(|served| served.event == entry.event);
+        let (invoked, site) = (request.invoked, served.map(|served| served.site));
+        request.write = Some(Write { invoked, acknowledged: entry.at, site });
+
+        // A write that was sent before the switch may have been accepted before it too.
+        let Served { resource, site, .. } = served?;
+        let (_, switch) = self.left.get(&(resource, site)).filter(|(at, _)| *at < invoked)?;
+        let claim = format!(
+            "the site of {} accepted a write of {} after the applications had moved to another site",
+            names.process(site),
+            names.service(service)
+        );
+        Some(Evidence { claim, events: vec![*switch, entry.event] })
+    }
+
+    fn on_routed(&mut self, entry: &Stamped, group: ResourceName, to: ProcessId, names: &Names) {
+        if let Some(from) = self.routes.insert(group, to) {
+            self.left.insert((group, from), (entry.at, entry.event));
+        }
+        self.left.remove(&(group, to));
+
+        if self.steps.in_progress().any(|it| it.controller == entry.by && !it.step.is_failback) {
+            let group_of = |process: ProcessId| names.groups.get(process.index());
+            let is_at_destination = |job| group_of(job) == group_of(to);
+            self.recovery_points.on_redirected(to, &self.replication, is_at_destination, entry.at);
+        }
+    }
+
+    pub(crate) fn classify_loss(&self, service: ServiceName, op: OpId) -> Loss {
+        let write = self.requests.get(&op).and_then(|request| request.write);
+        let Some((write, replication)) = write.zip(self.replication.get(service.0 as usize)) else {
+            return Loss::BeyondRpo;
+        };
+        let mut failbacks = self.steps.spans().iter().filter(|span| span.step.is_failback);
+        if self.recovery_points.is_within_rpo(write, *replication) {
+            Loss::WithinRpo
+        } else if failbacks.any(|span| span.ended.is_none_or(|ended| write.invoked <= ended)) {
+            Loss::InFailback
+        } else {
+            Loss::BeyondRpo
+        }
+    }
+
+    /// Services are healthy during most of a failback, so they do not show that it is complete.
+    pub(crate) fn is_in_progress(&self) -> bool {
+        self.steps.in_progress().next().is_some()
+    }
+
+    pub(crate) fn unfinished(&self) -> Option<Gap> {
+        let RunbookStep { number, action, .. } = self.steps.in_progress().next()?.step;
+        let step = format!("runbook step {number} ({})", action.name());
+        Some(Gap::Unseen { what: format!("the run ended during {step}; increase run.horizon") })
+    }
+}
