@@ -17,6 +17,7 @@
 pub(crate) mod accepted;
 pub(crate) mod design;
 pub(crate) mod known_bugs;
+pub(crate) mod runbook;
 pub(crate) mod share;
 pub(crate) mod store;
 

@@ -48,7 +48,10 @@ fn zookeeper_calls_have_payloads_versions_and_watches() {
     let inputs = inputs_of(&json!({ "ctl1": script }), "");
     let fields = ["state", "path", "path", "data", "error", "event"];
     let values = Vec::from_iter(inputs[1..].iter().zip(fields).map(|(input, field)| &input[field]));
-    assert_eq!(values, ["connected", "/a", "/a/n-0000000000", "AP8=", "bad-version", "data-changed"]);
+    assert_eq!(
+        values,
+        ["connected", "/a", "/a/n-0000000000", "AP8=", "bad-version", "data-changed"]
+    );
     assert_eq!(inputs[7]["results"][1]["stat"]["version"], 1);
     assert_eq!(inputs[8]["children"], json!(["n-0000000000"]));
     assert_eq!(inputs[9]["state"], "closed");
@@ -130,7 +133,8 @@ fn failures_of_the_program_are_reported_with_its_errors() {
         ),
     ] {
         folder.file("program.sh", script);
-        let fuzz = format!("fuzz {DESIGN} --runs 16 --out out --program 'controller=sh program.sh'");
+        let fuzz =
+            format!("fuzz {DESIGN} --runs 16 --out out --program 'controller=sh program.sh'");
         folder.expect(&fuzz, 2, cause);
     }
 }
@@ -143,7 +147,8 @@ fn no_file_can_start_a_program_and_no_run_is_cached() {
     let short = "--set run.horizon=20s";
     let started = || folder.read("started").len();
 
-    let compare = format!("compare {DESIGN} {short} --runs 2 --cache-dir cache --out many {program}");
+    let compare =
+        format!("compare {DESIGN} {short} --runs 2 --cache-dir cache --out many {program}");
     folder.run(&compare);
     let once = started();
     folder.run(&compare);

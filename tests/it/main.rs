@@ -43,6 +43,7 @@ mod full_disks;
 mod fuzz;
 mod fuzz_designs;
 mod fuzz_promises;
+mod fuzz_runbooks;
 mod fuzz_triage;
 mod gates;
 mod hbase;

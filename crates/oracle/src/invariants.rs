@@ -125,6 +125,11 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "kube-leader-stops-at-deadline" => "kept leading after its renew deadline",
         "kube-replaces-only-deleted-pods" => "replaced a pod that may still be running",
         "kube-detaches-only-unused-volumes" => "detached a volume that may still be written",
+        "site-fence-is-confirmed" => "treated a site as closed before all its servers confirmed",
+        "site-copy-is-complete" => "continued a failback although a copy job had not succeeded",
+        "site-switchover-loses-nothing" => "promoted a database that could still miss commits",
+        "site-lease-moves-with-majority" => "took over a lease without a majority of the arbiters",
+        "site-serves-with-lease" => "accepted a request without grants from a majority of arbiters",
         _ => "violated this invariant of its model",
     };
     format!("{process} {action}")

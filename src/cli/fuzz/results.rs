@@ -53,6 +53,7 @@ impl Results<'_> {
             true => report::fuzz::text::statistics(&searched.report, paint),
             false => report::fuzz::text::without_tables(&searched.report, paint),
         };
+        page += &report::fuzz::runbook::text(&design.step_coverage(&searched.report));
         page += &causes::accepted_text(design, searched);
         page += &match self.failures() {
             0 => {
@@ -118,6 +119,7 @@ impl Results<'_> {
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
         let mut json = report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
         causes::extend_json(&mut json, self.design, &self.searched, &self.findings);
+        report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
         self.hypothetical.label_json(json)
     }
 
