@@ -71,7 +71,7 @@ impl Accepted {
 pub(crate) fn beyond_promises() -> Vec<Accepted> {
     let mut cause = Cause::default();
     (cause.property, cause.min_faults) = (Cause::ANY_PROPERTY.to_string(), 2);
-    cause.mechanisms.insert(Mechanism::LastCopyLost.name().to_string());
+    cause.mechanisms.insert(Mechanism::LAST_COPY_LOST.name().to_string());
     let reason = "Earlier faults left one in-sync copy, and that copy was then destroyed.".into();
     vec![Accepted { cause, reason, file: String::new(), line: 0, max_share: Some(Share::of(5)) }]
 }
@@ -148,7 +148,7 @@ impl Entry {
 
     fn validated(&self, at: usize) -> Result<(Cause, Option<Share>), Invalid> {
         let mut cause = Cause::default();
-        let mechanisms = Mechanism::ALL.into_iter().map(Mechanism::name);
+        let mechanisms = Mechanism::all().map(Mechanism::name);
         cause.mechanisms.extend(one_of(self.mechanism.as_ref(), ("mechanism", mechanisms))?);
         cause.bug = one_of(self.bug.as_ref(), ("bug", known_bugs::all().map(|bug| bug.name)))?;
         let is_named = self.mechanism.is_some() || self.bug.is_some();

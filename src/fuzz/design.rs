@@ -25,8 +25,8 @@ use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::accepted::{self, Accepted};
-use super::known_bugs;
 use super::runbook::{has_untested_step, is_in_every_run};
+use super::{external, known_bugs};
 use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
@@ -359,22 +359,6 @@ impl Design {
         Ok(counts.into_iter().flat_map(weighted).collect())
     }
 
-    /// Schedules that pause or isolate an external program between its decision and its write, for
-    /// longer than any session. Random faults rarely hit that millisecond.
-    fn leader_pauses(&self) -> Result<Vec<Vec<Fault>>, Error> {
-        if self.read(&[])?.loads.iter().all(|load| load.service != hadr_external::system::SERVICE) {
-            return Ok(Vec::new());
-        }
-        let plan = |kind| {
-            let fault = format!(
-                "fault=[{{kind=\"{kind}\",target=\"actor\",on={{tracepoint=\"{}\"}},for=\"50s\"}}]",
-                hadr_external::system::WRITE_DECIDED
-            );
-            Ok(self.read(&[fault])?.faults)
-        };
-        ["stop", "isolate"].into_iter().map(plan).collect()
-    }
-
     /// Searches for fault schedules that violate a property.
     pub(crate) fn search(
         &self,
@@ -438,6 +422,7 @@ impl Design {
         let opened = opened.map_err(|reason| Error::build(&self.file, reason))?;
         let mut fault_space = scenario.fault_space(&self.vocabulary);
         fault_space.commands.extend(scripts::fencing_faults(&scenario));
+        fault_space.commands.extend(external::fencing_faults(&scenario));
         self.aim_at_runbook(&mut fault_space, options.base_seed)?;
         fault_space.commands.retain(|(command, arguments)| {
             opened.accepts_fault(&Kind::Admin {

@@ -1,4 +1,5 @@
 //! The share of a campaign's runs that an accepted finding may have.
+#![expect(clippy::float_arithmetic, reason = "basic IEEE operations are exact on every platform")]
 
 use std::fmt;
 

@@ -14,6 +14,7 @@ use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimTime;
 use hadr_faults::Fault;
 use hadr_oracle::Violation;
+pub(crate) use hadr_runner::internal::COMPLETION as COMPLETION_PROPERTY;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::redact::Redactor;
@@ -29,9 +30,6 @@ use crate::run_spec::RunSpec;
 use crate::stderr::print_stderr;
 use crate::versions::model_versions;
 use crate::{Error, builtin};
-
-/// The property violated when a run panics or its external program fails.
-pub(crate) const COMPLETION_PROPERTY: &str = "model/runs-to-its-end";
 
 /// The subdirectory for runs aborted at the event limit.
 pub(crate) const ABORTED_DIR: &str = "given-up";

@@ -46,7 +46,9 @@ fn every_service_is_described_and_its_system_assessed() {
         assert_eq!(described, services_of(system).map(|service| service.name).collect());
 
         let is_assessed = !failures.is_empty() && !dependencies.is_empty();
-        assert!(services.is_empty() || is_assessed, "{}", system.name);
+        // `assess` reads configuration files, which cannot name a user's program.
+        let is_users_own = system.name == "external";
+        assert!(services.is_empty() || is_assessed || is_users_own, "{}", system.name);
     }
 }
 

@@ -83,7 +83,7 @@ impl Folder {
     }
 }
 
-fn hadr(arguments: &[&str]) -> Command {
+pub(super) fn hadr(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_hadr"));
     // Cached runs would make tests of determinism vacuous.
     command.args(arguments).env_remove("NO_COLOR").env("HADR_CACHE_SIZE", "0");

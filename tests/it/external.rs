@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::cli::Folder;
+use crate::cli::{Folder, hadr};
 
 const DESIGN: &str = "builtin/fuzz/external.toml";
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
@@ -147,11 +147,16 @@ fn no_file_can_start_a_program_and_no_run_is_cached() {
     let short = "--set run.horizon=20s";
     let started = || folder.read("started").len();
 
-    let compare =
-        format!("compare {DESIGN} {short} --runs 2 --cache-dir cache --out many {program}");
-    folder.run(&compare);
+    let compare = || {
+        let line = format!("compare {DESIGN} {short} --runs 2 --out many {program}");
+        let mut command = hadr(&[]);
+        command.args(shlex::split(&line).unwrap()).current_dir(folder.path(""));
+        command.env("HADR_CACHE_DIR", folder.path("cache")).env_remove("HADR_CACHE_SIZE");
+        command.output().unwrap();
+    };
+    compare();
     let once = started();
-    folder.run(&compare);
+    compare();
     assert!(0 < once && started() == 2 * once);
 
     let (_, text) = folder.run(&format!("run {DESIGN} {short} --out one {program}"));

@@ -120,7 +120,10 @@ impl<'a> CaseRunner<'a> {
             let mut sets = run.scenario().shrink_candidates(&faulted.collect());
             if case.plan.iter().any(does_permanent_damage) {
                 // A minority must not become a majority, which would make data loss legitimate.
-                sets.retain(|set| !set.starts_with("topology.roles."));
+                // Likewise, the only client that is left may be bound to the lost server.
+                sets.retain(|set| {
+                    !set.starts_with("topology.roles.") && !set.starts_with("workload")
+                });
             }
             // Keep the placement, since newly co-located daemons would fail together.
             sets.retain(|set| {

@@ -9,7 +9,7 @@ use hadr_pipe::{Conversation, SystemCall, SystemCalls};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::fence::{POWER_OFF, PowerSwitch};
+use crate::fence::{Outage, POWER_OFF, PowerSwitch};
 use crate::leadership::Leadership;
 use crate::namenodes::{Call, NameNodes};
 use crate::peers::PeerMessages;
@@ -93,7 +93,7 @@ impl Controller {
                 started["about"]["seed"] = json!(seed);
                 Some(started)
             }
-            Input::Timer(tag) if tag.kind == POWER_OFF => Some(self.power.on_timer(tag, ctx)),
+            Input::Timer(tag) if tag.kind == POWER_OFF => self.power.on_timer(tag, ctx),
             Input::Timer(tag) if tag.kind != SystemCalls::<PeerMessages>::TIMER_KIND => {
                 let may_lead = !self.leadership.has_ended();
                 let _is_known = self.zookeeper.on_timer(tag, ctx)
@@ -115,7 +115,10 @@ impl Controller {
                 Some(encoded)
             }
             Input::Admin(slot) => {
-                ctx.discard(slot);
+                match ctx.is::<Outage>(slot) {
+                    true => self.power.on_outage(ctx.take::<Outage>(slot), ctx),
+                    false => ctx.discard(slot),
+                }
                 None
             }
             Input::Timer(_) | Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {

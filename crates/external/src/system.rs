@@ -14,7 +14,7 @@ use hadr_zookeeper::api::CLIENT_PORT;
 use serde_json::json;
 
 use crate::controller::Controller;
-use crate::fence::PowerSwitch;
+use crate::fence::{BREAK, PowerSwitch};
 use crate::namenodes::NameNodes;
 use crate::peers::PeerMessages;
 use crate::resource::{Message, ProtectedResource, Resource};
@@ -27,6 +27,8 @@ const RESOURCE: &str = "protected-resource";
 pub const SERVICE: &str = "protected-write";
 /// The tracepoint between the decision to write and the write.
 pub const WRITE_DECIDED: &str = events::DECIDED.name;
+/// The command that makes fencing fail or hang.
+pub const BREAK_FENCING: &str = BREAK.name;
 /// The resource for which programs claim a role.
 const LEADERSHIP: &str = "leadership";
 
@@ -120,7 +122,7 @@ pub const SYSTEM: System = System {
     milestones: &[],
     waits: &[],
     selectors: &[SELECTORS],
-    commands: &[],
+    commands: &[&[BREAK]],
     plants: &[],
     parts: &[],
     same_files: &[],

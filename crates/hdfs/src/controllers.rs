@@ -22,6 +22,7 @@ use super::api::namenode_protocol::{HA_PORT, HTTP_PORT};
 use super::fencing::FencerSettings;
 use super::fencing::effects::ScriptEffects;
 use super::fencing::methods::{Method, SSH_PORT};
+use super::fixes;
 use super::haadmin::{HaAdmin, HaAdminCommand, HaAdminConsole, HaAdminSettings};
 use super::keys::{self, HADOOP_3_4_PATCHED};
 use super::sshd::Sshd;
@@ -87,6 +88,7 @@ pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 fn rules(build: &Build<'_>, config: &Config) -> Rules {
     let is_patched = config.profile() == HADOOP_3_4_PATCHED;
     let rules = if is_patched { Rules::CORRECT.patched() } else { Rules::CORRECT };
+    let rules = fixes::with_fixes(rules, &fixes::ELECTOR, build);
     with_injected_bugs(rules, &BUGS, |name| build.is_injected(name))
 }
 

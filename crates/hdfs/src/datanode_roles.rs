@@ -16,6 +16,7 @@ use super::datanode::{DataNode, DataNodeSetup, ServedNameservice};
 use super::journal_roles::nameservices;
 use super::keys;
 use super::namenode::BlocksSetup;
+use crate::fixes;
 use crate::protocol::namenode::blocks::bugs::BUGS;
 use crate::protocol::namenode::blocks::initial_placement::Spread;
 use crate::protocol::namenode::blocks::placement::{Place, Site};
@@ -107,6 +108,7 @@ pub(super) fn blocks_setup(
     }
     let is_patched = config.profile() == keys::HADOOP_3_4_PATCHED;
     let rules = if is_patched { Rules::CORRECT.patched() } else { Rules::CORRECT };
+    let rules = fixes::with_fixes(rules, &fixes::BLOCKS, build);
     Some(BlocksSetup {
         pool: pool_of(build.population, group),
         datanodes: datanodes.into(),

@@ -11,3 +11,10 @@ pub use crate::zkfc::record::{NEUTRAL as ZKFC_NEUTRAL, SHOULD_FENCE as ZKFC_SHOU
 /// Like `JOB_PORT`, for a DistCp run after the writers have been stopped. That run first closes
 /// the source's open files (`hdfs debug recoverLease`), since it would otherwise miss their ends.
 pub const FINAL_RUN_PORT: Port = Port(11001);
+
+pub const FIXES: [&[hadr_core::model::BugSpec]; 4] = {
+    use hadr_core::model::BugSpec;
+
+    use crate::fixes::{BLOCKS, ELECTOR, JOURNAL, NAMENODE};
+    [&BugSpec::of(&JOURNAL), &BugSpec::of(&NAMENODE), &BugSpec::of(&BLOCKS), &BugSpec::of(&ELECTOR)]
+};

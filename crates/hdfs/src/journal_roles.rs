@@ -11,6 +11,7 @@ use hadr_core::protocol::with_injected_bugs;
 use super::api::qjournal::JournalId;
 use super::journalnode::{JournalNode, JournalNodeSetup, JournalSetup};
 use super::quorum_journal::QuorumJournalSetup;
+use crate::fixes;
 use crate::protocol::qjm::bugs::{BUGS, Rules};
 
 const NAMENODE: &str = "namenode";
@@ -31,7 +32,8 @@ pub const ROLES: [RoleSpec; 1] = [RoleSpec {
 pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 fn rules(build: &Build<'_>) -> Rules {
-    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
+    let rules = fixes::with_fixes(Rules::CORRECT, &fixes::JOURNAL, build);
+    with_injected_bugs(rules, &BUGS, |name| build.is_injected(name))
 }
 
 /// The nameservices in the order in which their NameNodes are placed.

@@ -19,6 +19,7 @@ pub mod existing_data;
 pub mod fencing;
 pub mod file_client;
 pub mod file_system;
+mod fixes;
 pub mod haadmin;
 mod image_transfer;
 pub mod internal;

@@ -24,6 +24,7 @@ use super::nfs::{Filer, NfsJournal, journal};
 use super::quorum_journal::QuorumJournal;
 use super::secondary::{SecondaryNameNode, SecondarySetup};
 use super::secondary_backup::ImageBackup;
+use crate::fixes;
 use crate::protocol::namenode::bugs::BUGS;
 use crate::protocol::namenode::rules::Rules;
 
@@ -194,7 +195,11 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         blocks,
         local_edits_dirs,
         sources: image_sources(build, placed),
-        rules: with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name)),
+        rules: with_injected_bugs(
+            fixes::with_fixes(Rules::CORRECT, &fixes::NAMENODE, build),
+            &BUGS,
+            |name| build.is_injected(name),
+        ),
     };
     if let Some(shared) = custom_journal::build_for(build, placed)? {
         return Ok(Box::new(NameNode::new(setup, Some(shared))));

@@ -64,7 +64,7 @@ pub(super) struct HmsOptions {
     /// False for PostgreSQL, whose driver tracks `autocommit` locally and whose isolation level
     /// matches Hive's.
     sends_resets: bool,
-    sessions_stick: bool,
+    pub(super) sessions_stick: bool,
     /// The first of [`Handler::TIMER_KINDS`] tag kinds that belong to it.
     base_kind: u32,
     pool: PoolOptions,

@@ -19,6 +19,7 @@ pub mod existing_data;
 mod handler;
 mod housekeeping;
 mod inserts;
+pub mod internal;
 pub mod keys;
 mod local;
 mod object_store;

@@ -246,7 +246,10 @@ pub(super) fn handler_options(
     if databases.is_empty() {
         return Err("it requires a database; add one to the scenario".to_owned());
     }
-    HmsOptions::read(&placed.config, databases, (event_log(build, group), rules(build)), base_kind)
+    let shared = (event_log(build, group), rules(build));
+    let mut options = HmsOptions::read(&placed.config, databases, shared, base_kind)?;
+    options.sessions_stick &= !build.is_injected(crate::internal::FIX.name);
+    Ok(options)
 }
 
 /// The handler for Kudu or HBase, or `None` if the rows are in a relational database.

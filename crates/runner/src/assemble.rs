@@ -184,7 +184,8 @@ pub(super) fn assemble(
         model_lease = model_lease.max(model.lease());
         world.install(placed.process, decorate(model, placed, &population));
     }
-    if let Some(bug) = scenario.plants.iter().find(|bug| is_absent(bug, &population, registry)) {
+    let mut bugs = scenario.plants.iter().filter(|bug| !bug.starts_with(crate::internal::FIX));
+    if let Some(bug) = bugs.find(|bug| is_absent(bug, &population, registry)) {
         return Err(format!("cannot inject {bug}: this design does not run the affected system"));
     }
     Ok(Assembled { world, population, names, model_lease })

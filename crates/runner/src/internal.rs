@@ -12,6 +12,12 @@ use crate::search::CheckedRun;
 pub use crate::server_state::mechanisms::Mechanism;
 use crate::session::Session;
 
+/// The property of a run that panics or is aborted, or whose external program fails.
+pub const COMPLETION: &str = "model/runs-to-its-end";
+
+/// An injected "bug" with this prefix fixes the known upstream bug of that name.
+pub const FIX: &str = "fix:";
+
 /// The results of a run for which the released types have no field.
 pub const fn evidence(record: &Record) -> &Evidence {
     record.evidence()

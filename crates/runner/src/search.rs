@@ -228,6 +228,8 @@ impl Session {
         let oracle = std::mem::replace(&mut self.oracle, Oracle::new(Default::default()));
         let (mut violations, mut gaps) = oracle.finish(ended_at);
         coverage.mechanisms = self.judge_liveness(ended_at, &mut violations, &mut gaps);
+        let abort = self.mechanism_of_abort();
+        coverage.mechanisms.extend(abort.map(|mechanism| (crate::internal::COMPLETION, mechanism)));
         violations.extend(livelock);
         if let Some(limit) = self.world.limit_hit() {
             gaps.push(Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") });

@@ -51,6 +51,8 @@ pub enum Report {
     LockWaits(u64),
     /// The IDs of the clients whose open transactions hold row locks and wait for none.
     LockHolders(Vec<u32>),
+    /// The IDs of the only database servers that may be promoted, as their manager last read them.
+    FailoverCandidates(Vec<u32>),
     /// This many commits are waiting for a replica.
     ReplicaWaits(u64),
     /// The last Kerberos login failed.

@@ -12,6 +12,8 @@ pub mod clients;
 mod compat;
 #[doc(hidden)]
 pub mod existing_data;
+mod fixes;
+pub mod internal;
 pub mod keys;
 pub mod options;
 mod packet_size;

@@ -7,6 +7,7 @@ use hadr_core::model::{
 use hadr_core::{history, mutation};
 
 use super::clients::{self, SERVER_ROLE};
+use super::fixes::FIXES;
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
 use super::options::{ServerOptions, groups};
 use super::server::ZooKeeperServer;
@@ -240,7 +241,7 @@ pub(crate) fn server(build: &mut Build<'_>, placed: &Placed) -> Result<ZooKeeper
     if let Ok(count @ 1..) = usize::try_from(build.size(COMMIT_LOG.name)) {
         options.zab.commit_log_count = count;
     }
-    for bug in zab::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
+    for bug in FIXES.iter().chain(&zab::bugs::BUGS).filter(|bug| build.is_injected(bug.name)) {
         (bug.plant)(&mut options.rules);
     }
     for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {

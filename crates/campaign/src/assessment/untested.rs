@@ -8,7 +8,7 @@ use super::{Assessment, recommend};
 
 /// A system that users call, a role that only it has, and the prefixes of the services that depend
 /// on it. ZooKeeper, databases and the like are tested through these systems.
-const SYSTEMS: [(&str, &str, &[&str]); 10] = [
+const SYSTEMS: [(&str, &str, &[&str]); 11] = [
     ("HDFS", "namenode", &["hdfs-", "hbase-", "hive-", "hms-", "sql-", "yarn-"]),
     ("Hive Metastore", "metastore", &["hms-", "hive-", "sql-"]),
     ("HiveServer2", "hiveserver2", &["hive-"]),
@@ -19,6 +19,7 @@ const SYSTEMS: [(&str, &str, &[&str]); 10] = [
     ("Kafka", "kafka-broker", &["kafka-"]),
     ("Elasticsearch", "elasticsearch", &["es-"]),
     ("Kubernetes", "kube-apiserver", &["kube-"]),
+    ("External programs", "external", &["protected-"]),
 ];
 
 fn services(design: &Scenario) -> BTreeSet<&str> {

@@ -201,6 +201,7 @@ struct Trial {
     /// The run has too many events to be worth extending.
     is_costly: bool,
     diagnosis: Option<Diagnosis>,
+    accepted_abort: Option<CauseGroup>,
 }
 
 impl Trial {
@@ -413,7 +414,19 @@ impl Search<'_> {
                 && catch_panic(seed, plan, || self.control_fails(seed, plan))
                     .map_err(|aborted| AbortedRun { is_unplanted: true, ..aborted })?;
             let (plan, is_costly, diagnosis) = (plan.clone(), events_max < result.events, None);
-            Ok((nth, Trial { seed, plan, zero, result, fails_without_bugs, is_costly, diagnosis }))
+            Ok((
+                nth,
+                Trial {
+                    seed,
+                    plan,
+                    zero,
+                    result,
+                    fails_without_bugs,
+                    is_costly,
+                    diagnosis,
+                    accepted_abort: None,
+                },
+            ))
         };
         let trials: BTreeMap<_, _> = forks.into_iter().map(run).collect::<Result<_, _>>()?;
         Ok(trials.into_values().collect())
@@ -430,6 +443,9 @@ impl Search<'_> {
         triage: Option<&Triage<'_>>,
     ) -> Result<Vec<Trial>, AbortedRun> {
         let Some(triage) = triage else { return Ok(trials) };
+        for trial in &mut trials {
+            trial.accepted_abort = triage.accepted_abort(&trial.result);
+        }
         let mut warm = None;
         for trial in trials.iter_mut().filter(|trial| trial.is_violating()) {
             trial.diagnosis = catch_panic(trial.seed, &trial.plan, || {
@@ -445,10 +461,14 @@ impl Search<'_> {
             corpus.tracepoints.record(coverage.steps(), trial.seed, &injected);
             corpus.record(coverage.features(), trial.seed, injected);
         }
-        let Trial { seed, plan, zero, result, fails_without_bugs, diagnosis, .. } = trial;
+        let Trial {
+            seed, plan, zero, result, fails_without_bugs, diagnosis, accepted_abort, ..
+        } = trial;
+        let is_aborted = result.given_up && accepted_abort.is_none();
+        accepted_abort.into_iter().for_each(|group| causes.insert(group));
         report.runs += 1;
         report.events += result.events;
-        report.given_up += u64::from(result.given_up && result.violations.is_empty());
+        report.given_up += u64::from(is_aborted && result.violations.is_empty());
         let gave_up = |gap: &Gap| matches!(gap, Gap::CheckerGaveUp { .. });
         report.unchecked += u64::from(result.gaps.iter().any(gave_up));
         let unread = |gap: &Gap| matches!(gap, Gap::AuditIncomplete { .. });
@@ -495,7 +515,7 @@ impl Search<'_> {
             if is_first {
                 report.found.push(found);
             }
-        } else if result.given_up {
+        } else if is_aborted {
             let run = RunawayRun { seed, plan };
             if report.circling.len() < RUNAWAY_MAX && !report.circling.contains(&run) {
                 report.circling.push(run);

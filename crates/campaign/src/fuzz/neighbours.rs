@@ -104,6 +104,7 @@ impl Search<'_> {
                 fails_without_bugs: false,
                 is_costly: false,
                 diagnosis: None,
+                accepted_abort: None,
             }
         })
     }

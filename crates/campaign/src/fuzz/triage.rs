@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use hadr_faults::Fault;
 use hadr_faults::draw::final_supervision;
 use hadr_oracle::Violation;
-use hadr_runner::internal::mechanisms;
+use hadr_runner::internal::{COMPLETION, mechanisms};
 use hadr_runner::{CheckedRun, Session};
 
 use super::Trial;
-use super::cause::Cause;
+use super::cause::{Cause, CauseGroup};
 use super::fault_class::{FaultClass, SUBSTITUTES, classify, incidental_needs, milder};
 use super::symptom::{main_violation, symptom};
 
@@ -53,6 +53,19 @@ pub(super) fn run_plan(mut warm: Session, plan: &[Fault]) -> CheckedRun {
 }
 
 impl Triage<'_> {
+    /// The cause of a run that was aborted at the event limit, if its mechanism is accepted.
+    pub(super) fn accepted_abort(&self, run: &CheckedRun) -> Option<CauseGroup> {
+        let mechanism = mechanisms(run, COMPLETION).next().filter(|_| run.violations.is_empty())?;
+        let cause = Cause {
+            property: COMPLETION.to_string(),
+            mechanisms: [mechanism.name().to_string()].into(),
+            min_faults: 1,
+            ..Cause::default()
+        };
+        let accepted = self.accepted.iter().position(|known| known.covers(&cause));
+        accepted.is_some().then_some(CauseGroup { cause, runs: 1, accepted, first: None })
+    }
+
     /// `warm` is the session from which the trial started.
     pub(super) fn diagnose(&self, trial: &Trial, warm: &Session) -> Option<Diagnosis> {
         let violation = main_violation(&trial.result)?.clone();

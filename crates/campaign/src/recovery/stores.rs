@@ -195,6 +195,7 @@ impl<'a> Finder<'a> {
             ("etcd" | "kube", _) => vec![self.alone("etcd", &["etcd"], group)],
             ("es", _) => vec![self.alone("elasticsearch", &["elasticsearch"], group)],
             ("zk", _) => vec![self.alone("zookeeper", &["zookeeper"], group)],
+            ("protected", _) => vec![self.alone("external", &["external"], group)],
             ("kerberos", _) => Vec::from_iter(self.realm()),
             (YARN, _) => {
                 let group = self.failover_order("resourcemanager", group)[0];

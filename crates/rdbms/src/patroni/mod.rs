@@ -15,10 +15,12 @@ use std::sync::Arc;
 
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
+use hadr_status::Report;
 use hadr_zookeeper::client_lib::wire::{
     WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeMode, ZnodePath,
 };
@@ -636,6 +638,13 @@ impl Process for Patroni {
 
     fn lease(&self) -> SimDuration {
         self.options.ttl
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        if self.options.sync.is_some() && self.sync.leader.is_some() {
+            let named = [self.sync.leader, self.sync.standby].into_iter().flatten();
+            Report::FailoverCandidates(named.collect()).export(scrape);
+        }
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -1,40 +1,80 @@
 //! Recognizes the known ways in which a correct system stays down or loses data, from the state of
 //! its servers. A symptom cannot tell them from a bug.
 
+use std::collections::BTreeSet;
+
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
+use hadr_core::history::EventName;
 use hadr_core::internal::{is_half_open, stalled_connections};
+use hadr_core::model::Placed;
 use hadr_faults::{End, InjectionOutcome};
 use hadr_status::{ProcessState, Report, View};
 
 use super::liveness::Shortfalls;
 use super::view::SessionView;
+use crate::Session;
 
 /// A shorter stall may be an ordinary retransmission, or a call that will time out.
 const STALLED_MIN: SimDuration = SimDuration::from_secs(60);
 
+/// A way to fail, by its name in accepted findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Mechanism {
-    LastCopyLost,
-    OldAddress,
-    OrphanedRowLocks,
+pub struct Mechanism(&'static str);
+
+/// Upstream bugs without a patch. A server records the event once it is stuck.
+const RECORDED: [Recorded; 5] = [
+    Recorded {
+        mechanism: Mechanism("kafka-broker-ahead-of-quorum"),
+        event: "kafka/ignores-controller",
+        wait: "to follow the controller, whose epoch is below one that it has seen",
+    },
+    Recorded {
+        mechanism: Mechanism("journalnode-hides-its-lag"),
+        event: "jn/stalls-reader",
+        wait: "to stop telling a reader that there are no new edits",
+    },
+    Recorded {
+        mechanism: Mechanism("journalnode-lists-overlapping-segments"),
+        event: "jn/invalid-manifest",
+        wait: "to list its segments, of which two overlap",
+    },
+    Recorded {
+        mechanism: Mechanism("sync-ddl-on-standby-catalogd"),
+        event: "catalogd/sync-ddl-on-standby",
+        wait: "to end a SYNC_DDL statement that it holds as a standby",
+    },
+    Recorded {
+        mechanism: Mechanism("catalog-topic-update-lost"),
+        event: "catalogd/topic-update-lost",
+        wait: "to resend a topic update that was lost",
+    },
+];
+
+struct Recorded {
+    mechanism: Mechanism,
+    event: &'static str,
+    /// Follows the name of the server.
+    wait: &'static str,
 }
 
 impl Mechanism {
-    pub const ALL: [Mechanism; 3] =
-        [Mechanism::LastCopyLost, Mechanism::OldAddress, Mechanism::OrphanedRowLocks];
+    pub const LAST_COPY_LOST: Mechanism = Mechanism("last-in-sync-copy-lost");
+    const OLD_ADDRESS: Mechanism = Mechanism("tcp-timeout-on-old-address");
+    const ROW_LOCKS: Mechanism = Mechanism("row-locks-of-vanished-client");
+    const REJOIN_LOOP: Mechanism = Mechanism("zookeeper-rejoins-with-full-disk");
 
-    /// Its name in accepted findings.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Mechanism::LastCopyLost => "last-in-sync-copy-lost",
-            Mechanism::OldAddress => "tcp-timeout-on-old-address",
-            Mechanism::OrphanedRowLocks => "row-locks-of-vanished-client",
-        }
+    pub fn all() -> impl Iterator<Item = Mechanism> {
+        let own = [Self::LAST_COPY_LOST, Self::OLD_ADDRESS, Self::ROW_LOCKS, Self::REJOIN_LOOP];
+        own.into_iter().chain(RECORDED.iter().map(|recorded| recorded.mechanism))
     }
 
-    pub(super) const fn can_lose_data(self) -> bool {
-        matches!(self, Mechanism::LastCopyLost)
+    pub const fn name(self) -> &'static str {
+        self.0
+    }
+
+    pub(super) fn can_lose_data(self) -> bool {
+        self == Mechanism::LAST_COPY_LOST
     }
 }
 
@@ -44,33 +84,75 @@ pub(super) fn find(
     shortfalls: &Shortfalls,
 ) -> Vec<(Mechanism, Option<String>)> {
     let mut found = Vec::new();
-    found.extend(has_lost_last_copy(view, shortfalls).then_some((Mechanism::LastCopyLost, None)));
-    found.extend(orphaned_row_locks(view).map(|wait| (Mechanism::OrphanedRowLocks, Some(wait))));
-    found.extend(old_address(view).map(|wait| (Mechanism::OldAddress, Some(wait))));
+    let candidates = lost_failover_candidates(view);
+    if candidates.is_some() || has_lost_last_copy(view, shortfalls) {
+        found.push((Mechanism::LAST_COPY_LOST, candidates));
+    }
+    found.extend(orphaned_row_locks(view).map(|wait| (Mechanism::ROW_LOCKS, Some(wait))));
+    found.extend(old_address(view).map(|wait| (Mechanism::OLD_ADDRESS, Some(wait))));
+    for Recorded { mechanism, event, wait } in &RECORDED {
+        let is_stuck = |server: &&Placed| {
+            view.state(server.process) == ProcessState::Running
+                && view.last_event(server.process, EventName::named(event)).is_some()
+        };
+        let server = view.population().all().iter().find(is_stuck);
+        found.extend(server.map(|server| (*mechanism, Some(format!("{} {wait}", server.name)))));
+    }
     found
 }
 
-/// Whether a fault has removed a process of this role permanently. One that exits by itself, or
-/// that a supervisor has restarted, does not count.
-fn has_lost(view: &SessionView<'_>, role: &str) -> bool {
+impl Session {
+    /// Why a run has reached the default event limit, if a real cluster would be as busy.
+    pub(crate) fn mechanism_of_abort(&self) -> Option<Mechanism> {
+        let view = SessionView(self);
+        let loops = |server: &Placed| {
+            view.is_disk_full(server.process) && view.state(server.process) == ProcessState::Running
+        };
+        let is_busy = self.world.limit_hit().is_some() && self.usual_events_max() < self.events();
+        (is_busy && view.population().of_role("zookeeper").any(loops))
+            .then_some(Mechanism::REJOIN_LOOP)
+    }
+}
+
+/// Whether a fault has removed the server permanently. One that exits by itself, or that a
+/// supervisor has restarted, does not count.
+fn is_lost(view: &SessionView<'_>, server: &Placed) -> bool {
     let injector = &view.0.injector;
     let mut faults = injector.outcomes().into_iter().zip(injector.faults());
-    faults.any(|(injection, fault)| {
-        let InjectionOutcome::Struck { processes, hosts, .. } = injection.fate else {
-            return false;
-        };
-        fault.until == End::Tolerated
-            && view.population().of_role(role).any(|server| {
-                (processes.contains(&server.process) || hosts.contains(&server.host))
-                    && view.state(server.process) != ProcessState::Running
-            })
-    })
+    view.state(server.process) != ProcessState::Running
+        && faults.any(|(injection, fault)| {
+            let InjectionOutcome::Struck { processes, hosts, .. } = injection.fate else {
+                return false;
+            };
+            fault.until == End::Tolerated
+                && (processes.contains(&server.process) || hosts.contains(&server.host))
+        })
+}
+
+/// A new primary is its own only candidate until a standby has caught up with it.
+fn lost_failover_candidates(view: &SessionView<'_>) -> Option<String> {
+    let population = view.population();
+    let managers = population.of_role("patroni");
+    let managers = managers.filter(|it| view.state(it.process) == ProcessState::Running);
+    let mut names = BTreeSet::new();
+    for report in managers.flat_map(|manager| view.reports(manager.process)) {
+        let Report::FailoverCandidates(candidates) = report else { continue };
+        for candidate in candidates {
+            let server = population.of_process(ProcessId(candidate));
+            names.insert(server.filter(|server| is_lost(view, server))?.name.as_str());
+        }
+    }
+    let names = Vec::from_iter(names).join(" or ");
+    (!names.is_empty()).then(|| format!("{names}, since no standby was synchronous"))
 }
 
 /// Data that merely has too few replicas for a write is not lost: a setting blocks it.
 fn has_lost_last_copy(view: &SessionView<'_>, shortfalls: &Shortfalls) -> bool {
     let mut all = shortfalls.values().flatten();
-    all.any(|(store, found)| found.under_replicated < found.stranded && has_lost(view, store.role))
+    all.any(|(store, found)| {
+        found.under_replicated < found.stranded
+            && view.population().of_role(store.role).any(|server| is_lost(view, server))
+    })
 }
 
 fn orphaned_row_locks(view: &SessionView<'_>) -> Option<String> {
@@ -78,7 +160,10 @@ fn orphaned_row_locks(view: &SessionView<'_>) -> Option<String> {
         let holders = view.reports(server.process).into_iter().find_map(|report| {
             if let Report::LockHolders(holders) = report { Some(holders) } else { None }
         })?;
-        let has_vanished = |client: &_| is_half_open(view.world(), server.process, *client);
+        let has_vanished = |client: &_| {
+            view.state(*client) == ProcessState::Paused
+                || is_half_open(view.world(), server.process, *client)
+        };
         let client = holders.into_iter().map(ProcessId).find(has_vanished)?;
         let (server, client) = (&server.name, view.world().process_name(client));
         Some(format!("{server} to release the row locks of a dead connection from {client}"))

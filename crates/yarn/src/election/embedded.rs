@@ -22,7 +22,6 @@ const LIBRARY: u32 = 0x330;
 const FIRST_EVENT: u32 = 0x340;
 const SLEEP: u32 = 0x341;
 const START_AGAIN: u32 = 0x342;
-const NO_ZOOKEEPER: &str = "cannot connect to ZooKeeper at start-up";
 
 #[derive(Clone, Copy)]
 enum RequestKind {
@@ -148,7 +147,7 @@ impl Embedded {
                 ctx.arm(SLEEP_AFTER_FAILURE_TO_CONNECT, Tag::new(START_AGAIN));
                 return;
             }
-            Effect::Started(false) => return ctx.exit(NO_ZOOKEEPER),
+            Effect::Started(false) => return self.callbacks.push_back(Callback::CannotStart),
             Effect::ActiveIs(_) | Effect::Returned => return,
         };
         self.requests.insert(self.zookeeper.request(request, ctx), kind);
@@ -242,7 +241,7 @@ impl Embedded {
                 Err(Code::ConnectionLoss) if attempt < self.attempts_max => {
                     self.ensure_parent(depth, attempt + 1, ctx)
                 }
-                Err(_) => ctx.exit(NO_ZOOKEEPER),
+                Err(_) => self.callbacks.push_back(Callback::CannotStart),
             },
         }
     }

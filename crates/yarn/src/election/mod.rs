@@ -13,4 +13,6 @@ pub(crate) enum Callback {
     BecomeStandby,
     EnterNeutral,
     Fatal,
+    /// ZooKeeper could not be reached at start-up.
+    CannotStart,
 }

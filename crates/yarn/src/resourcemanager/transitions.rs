@@ -93,6 +93,12 @@ impl ResourceManager {
             Callback::BecomeStandby => HaState::Standby,
             Callback::EnterNeutral => return self.enter_neutral(ctx),
             Callback::Fatal => return self.on_fatal_event(),
+            Callback::CannotStart => {
+                // Upstream fails in `serviceInit`, so this is a failed start and no lost standby.
+                let (resource, role) = (self.options.resource, Role::Standby);
+                ctx.record(HistoryEvent::RoleLost { resource, role, term: Term(0) });
+                return ctx.exit("cannot connect to ZooKeeper at start-up");
+            }
         };
         if let Some(timer) = self.neutral_timer.take() {
             ctx.cancel(timer);
