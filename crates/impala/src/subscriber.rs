@@ -25,6 +25,7 @@ use super::api::{
 };
 use super::call::{CallResult, RpcClient};
 use super::keys;
+use super::system::TOPIC_UPDATE_LOST;
 use super::topic::{Outbox, Topic};
 use crate::protocol::statestore::bugs::Rules;
 
@@ -391,6 +392,10 @@ impl Subscriber {
                     ctx.check(self.checks.on_update_applied(registration));
                     self.everywhere = min_version;
                     let (published, delta) = if self.is_catalogd {
+                        if self.outbox.detect_loss(version) {
+                            let name = TOPIC_UPDATE_LOST.event_name();
+                            ctx.record(HistoryEvent::Noted { name, fields: [0; 4] });
+                        }
                         self.outbox.on_poll(version, &self.topic).unwrap_or_default()
                     } else {
                         self.news = Some(delta);

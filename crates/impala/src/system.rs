@@ -141,6 +141,12 @@ pub(super) const SYNC_DDL_ON_STANDBY: EventSpec = EventSpec {
     phrase: "holds a SYNC_DDL statement for a topic update, which a standby never sends",
     headline: true,
 };
+/// The statestored's topic is behind what the catalogd has sent, and the catalogd does not resend.
+pub(super) const TOPIC_UPDATE_LOST: EventSpec = EventSpec {
+    name: "catalogd/topic-update-lost",
+    phrase: "does not resend a topic update that the statestored has missed",
+    headline: false,
+};
 /// A statestored marked a subscriber as failed.
 pub const GONE: EventSpec =
     EventSpec { name: "statestore/gone", phrase: "marked {0p} as failed", headline: true };
@@ -273,7 +279,7 @@ pub const SYSTEM: System = System {
     marks: &[&[ACTIVE, REMOVED, GOSSIPED, CATALOGD_GONE, CATALOG_ACTIVE, BLACKLISTED]],
     notes: &[
         &[GONE, MISSES, TAKES_OVER, YIELDS, RESET, CAUGHT_UP, BLACKLISTS, CANCELLED],
-        &[WITHOUT_FILE, WITHOUT_PARTITION, SYNC_DDL_ON_STANDBY],
+        &[WITHOUT_FILE, WITHOUT_PARTITION, SYNC_DDL_ON_STANDBY, TOPIC_UPDATE_LOST],
         &clients::NOTES,
     ],
     milestones: &[(RESET.event_name(), "metadata reset")],

@@ -94,11 +94,13 @@ pub(super) struct Outbox {
     after: u64,
     /// `pending_topic_updates_`, up to a version.
     pending: Option<(u64, Delta)>,
+    /// The last version that was found to be lost.
+    lost: u64,
 }
 
 impl Outbox {
     pub(super) const fn new(notices_restart: bool) -> Outbox {
-        Outbox { notices_restart, sent: 0, after: 0, pending: None }
+        Outbox { notices_restart, sent: 0, after: 0, pending: None, lost: 0 }
     }
 
     /// Prepares a full update, for a catalogd that has become active.
@@ -114,6 +116,13 @@ impl Outbox {
             self.pending = Some((topic.last, topic.after(self.sent)));
             self.after = self.sent;
         }
+    }
+
+    /// Returns true once for each update that the statestored, now at `version`, has missed.
+    /// Upstream makes no such comparison.
+    pub(super) const fn detect_loss(&mut self, version: u64) -> bool {
+        let is_lost = 0 < version && version < self.sent;
+        is_lost && std::mem::replace(&mut self.lost, self.sent) != self.sent
     }
 
     /// `UpdateCatalogTopicCallback`: returns the update gathered at the previous poll, if any.
@@ -189,6 +198,20 @@ mod tests {
         // IMPALA-6793: the restart goes unnoticed only if the last update was a full one.
         assert_eq!(topic_after_restart(false, true).after(0).reset, 10);
         assert_eq!(topic_after_restart(false, false).last(), 0);
+    }
+
+    #[test]
+    fn lost_update_is_detected_once() {
+        let (mut catalogd, mut outbox) = (Topic::default(), Outbox::new(true));
+        catalogd.begin(10);
+        outbox.begin(&catalogd);
+        catalogd.publish(table(1), 11);
+        for (version, sent) in [(0, 10), (10, 11)] {
+            assert!(!outbox.detect_loss(version));
+            assert_eq!(outbox.on_poll(version, &catalogd).map(|(last, _)| last), Some(sent));
+        }
+        let losses = [11, 0, 10, 10].map(|version| outbox.detect_loss(version));
+        assert_eq!(losses, [false, false, true, false]);
     }
 
     #[test]
