@@ -15,6 +15,7 @@ on:
 env:
   DESIGN: scenarios/fuzz/hdfs-ha.toml   # design to test; must not define faults
   FINDINGS: tests/findings              # saved findings; the folder is optional
+  ACCEPTED: builtin/accepted-findings.toml   # known failures; copy it to add your own
   DISASTER: builtin/disasters/process-kill.toml   # disaster for the comparison
   HADR_GIT: ""                          # Git URL of hadr; empty only in hadr's own repository
 
@@ -39,7 +40,7 @@ jobs:
             ~/.cargo/bin/hadr
             ~/.cargo/.crates.toml
             ~/.cargo/.crates2.json
-          key: hadr-${{ hashFiles('Cargo.lock', 'src/**') }}
+          key: hadr-${{ hashFiles('Cargo.*', 'build.rs', 'src/**', 'crates/**', 'scenarios/**', 'examples/**') }}
 
       - name: Install
         run: |
@@ -53,11 +54,11 @@ jobs:
 
       - name: Fuzz for one minute
         if: github.event_name != 'schedule'
-        run: hadr fuzz "$DESIGN" --time 60s --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
+        run: hadr fuzz "$DESIGN" --accepted "$ACCEPTED" --time 60s --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
 
       - name: Fuzz for one hour
         if: github.event_name == 'schedule'
-        run: hadr fuzz "$DESIGN" --time 60m --seed "$(date +%Y%m%d)" --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
+        run: hadr fuzz "$DESIGN" --accepted "$ACCEPTED" --time 60m --seed "$(date +%Y%m%d)" --out "$FINDINGS-new" --junit junit.xml --sarif hadr.sarif
 
       - name: Compare with the target branch
         if: github.event_name == 'pull_request'

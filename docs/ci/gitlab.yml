@@ -11,6 +11,7 @@ failover:
   variables:
     DESIGN: scenarios/fuzz/hdfs-ha.toml   # design to test; must not define faults
     FINDINGS: tests/findings              # saved findings; the folder is optional
+    ACCEPTED: builtin/accepted-findings.toml   # known failures; copy it to add your own
     DISASTER: builtin/disasters/process-kill.toml   # disaster for the comparison
     HADR_GIT: ""                          # Git URL of hadr; empty only in hadr's own repository
     GIT_DEPTH: 0
@@ -29,7 +30,7 @@ failover:
     - cargo install --locked $from
     - if [ -d "$FINDINGS" ]; then hadr replay "$FINDINGS"; fi
     - if [ "$CI_PIPELINE_SOURCE" = schedule ]; then time=60m seed=$(date +%Y%m%d); else time=60s seed=0; fi
-    - hadr fuzz "$DESIGN" --time $time --seed $seed --out "$FINDINGS-new" --junit junit.xml
+    - hadr fuzz "$DESIGN" --accepted "$ACCEPTED" --time $time --seed $seed --out "$FINDINGS-new" --junit junit.xml
     - |
       if [ -n "$CI_MERGE_REQUEST_DIFF_BASE_SHA" ]; then
         git worktree add --detach before "$CI_MERGE_REQUEST_DIFF_BASE_SHA"

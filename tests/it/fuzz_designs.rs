@@ -3,8 +3,9 @@
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 
-use crate::cli::{Folder, outcome};
+use crate::cli::Folder;
 use crate::test_support::Case;
+use crate::tidy::files;
 
 fn case(design: &str, sets: &[&str]) -> Case {
     let sets = [&["run.jitter=0s"], sets].concat();
@@ -59,12 +60,21 @@ fn impala_design_is_light_and_survives_one_impalad() {
 }
 
 #[test]
-fn built_in_file_accepts_known_findings() {
-    let out = Folder::new();
-    let out = out.path("").display().to_string();
-    let fuzz = ["fuzz", "builtin/fuzz/hdfs-ha-reinstalled.toml", "--runs=16", "--out", &out];
-    assert_eq!(outcome(&fuzz).2, 1);
-    let (text, message, status) =
-        outcome(&[&fuzz[..], &["--accepted", "builtin/accepted-findings.toml"]].concat());
-    assert_eq!(status, 0, "{text}{message}");
+fn built_in_file_accepts_known_bugs_but_no_weak_design() {
+    let accepted = "--accepted builtin/accepted-findings.toml --out out";
+    let release = "zookeeper.toml --set config.zookeeper.profile=zookeeper-3.8 --runs 32";
+    let folder = Folder::new();
+    folder.expect(&format!("fuzz builtin/fuzz/{release} --out out"), 1, "known upstream bug ");
+    folder.expect(&format!("fuzz builtin/fuzz/{release} {accepted}"), 0, "accepted in ");
+    let weak = format!("fuzz builtin/fuzz/hdfs-ha-reinstalled.toml --runs 16 {accepted}");
+    folder.expect(&weak, 1, "wiped disk on journalnode");
+}
+
+#[test]
+fn every_design_is_labelled_sound_or_weak() {
+    for file in files(&["scenarios/fuzz"], "toml") {
+        let text = file.text.replace("\\\n", "");
+        let labels = ["(sound)", "(deliberately weak)", "needs --program"];
+        assert_eq!(labels.iter().filter(|it| text.contains(**it)).count(), 1, "{}", file.path);
+    }
 }
