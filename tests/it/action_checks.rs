@@ -49,3 +49,46 @@ fn wrong_action_is_reported_without_harm() {
         assert_eq!(violated(design, &[set, &format!("inject_bugs=['{bug}']")]), [invariant]);
     }
 }
+
+/// Each run reaches a step at which a mutation of the databases or the newer systems acts wrongly.
+#[test]
+fn newer_models_pass_action_checks() {
+    let restart = "fault=[{kind='kill',target='db1',at='1s',for='1ms'}]";
+    let manager_cut_off =
+        "fault=[{kind='network-partition',target='db1',from='orchestrator1',at='1s',for='20s'}]";
+    let [db2_lags, db3_lags] = ["db2", "db3"].map(|replica| {
+        format!(
+            "fault=[{{kind='network-partition',target='db1',from='{replica}',at='0s',for='30s'}},
+                    {{kind='kill',target='primary-database',at='5s',for='30s'}}]"
+        )
+    });
+    let no_dcs = "fault=[{kind='kill',target='zookeeper',at='1s',for='30s'}]";
+    let no_primary = "fault=[{kind='power-loss',target='primary-database',at='1s',for='60s'}]";
+    let standbys_lag = "fault=[{kind='kill',target='replica-database',pick='all',at='1s',for='5s'},
+        {kind='disk-stall',target='replica-database',pick='all',at='0s',for='30s'}]";
+    let no_leader = "fault=[{kind='kill',target='tablet-leader',at='1s',for='30s'}]";
+    let leader_cut_off = "fault=[{kind='network-partition',target='active-hiveserver2',\
+                          from='zookeeper',at='1s',for='3m'}]";
+    let kadmin = "workload=[{service='hdfs-meta-write',clients=1,pace='5s'},
+                            {service='kerberos-admin',clients=1,pace='2s'}]";
+
+    let runs: [(&str, &[&str]); 11] = [
+        ("mysql-orchestrator", &[restart, "config.mysql.InstancePollSeconds=20"]),
+        ("mysql-orchestrator", &[manager_cut_off]),
+        ("mysql-orchestrator", &[db2_lags.as_str(), "config.mysql.hadr.mysqld.apply-work=2s"]),
+        ("mysql-mha", &[db3_lags.as_str()]),
+        ("database", &[no_dcs]),
+        ("database", &[no_primary, "config.patroni.synchronous_mode=false"]),
+        ("database", &[standbys_lag]),
+        ("kudu", &[no_leader]),
+        ("elasticsearch", &[]),
+        ("hiveserver2", &[leader_cut_off]),
+        ("kerberos", &[kadmin]),
+    ];
+    for (design, sets) in runs {
+        // MHA's old primary restarts as a second one, which is not the fault of any action.
+        let mut violated = violated(design, sets);
+        violated.retain(|property| property.starts_with("model/"));
+        assert_eq!(violated, [""; 0], "{design} with {sets:?}");
+    }
+}
