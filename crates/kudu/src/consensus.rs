@@ -143,6 +143,7 @@ impl Consensus {
         for tablet in HostedReplica::stored(ctx) {
             consensus.start_replica(tablet, ctx);
         }
+        HostedReplica::claim_tombstones(&consensus.options, ctx);
         consensus
     }
 

@@ -113,6 +113,21 @@ impl HostedReplica {
         files.filter_map(|FileName(_, tablet)| Tablet::try_from(tablet).ok()).collect()
     }
 
+    /// An evicted replica stays a follower without a log, so that its server does not seem to have
+    /// failed to rejoin after a restart.
+    pub(super) fn claim_tombstones(options: &ConsensusOptions, ctx: &mut Ctx<'_>) {
+        for file @ FileName(_, tablet) in ctx.files("tombstone") {
+            let tablet = Tablet::try_from(tablet).expect("the name came from a tablet");
+            let meta = ctx.records::<Meta>(file).and_then(|records| records.last());
+            if let Some(term) = meta.map(|meta| Term(meta.0.term))
+                && ctx.records::<Meta>(cmeta(tablet)).is_none()
+            {
+                let (resource, role) = (options.resources[tablet as usize], Role::Follower);
+                ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
+            }
+        }
+    }
+
     /// `CreateTablet`
     pub(super) fn store_new(tablet: Tablet, config: Group, ctx: &mut Ctx<'_>) {
         let state = PersistentState { config, ..PersistentState::default() };

@@ -22,8 +22,8 @@ const STALLED_MIN: SimDuration = SimDuration::from_secs(60);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Mechanism(&'static str);
 
-/// Upstream bugs without a patch. A server records the event once it is stuck.
-const RECORDED: [Recorded; 5] = [
+/// Upstream problems without a patch. A process records the event once it is stuck.
+const RECORDED: [Recorded; 6] = [
     Recorded {
         mechanism: Mechanism("kafka-broker-ahead-of-quorum"),
         event: "kafka/ignores-controller",
@@ -48,6 +48,11 @@ const RECORDED: [Recorded; 5] = [
         mechanism: Mechanism("catalog-topic-update-lost"),
         event: "catalogd/topic-update-lost",
         wait: "to resend a topic update that was lost",
+    },
+    Recorded {
+        mechanism: Mechanism("kudu-keeps-silent-connection"),
+        event: "kudu/silent-connection",
+        wait: "to give up a connection that has stopped responding",
     },
 ];
 
