@@ -147,3 +147,75 @@ fn runbook_steps_pass_action_checks() {
     assert!(time_s(&record, "sites/returned").is_some());
     assert_eq!(violated(&record), [""; 0]);
 }
+
+#[test]
+fn failover_survives_crashes() {
+    let stall = |nth: u32| {
+        let on = format!("on={{event='sites/step',nth={nth}}}");
+        format!("{{kind='disk-stall',target='operations1',{on},for='5s'}}")
+    };
+    let kill = |on: &str, down: &str| {
+        format!("{{kind='kill',target='operations1',on={{event={on}}},for='{down}'}}")
+    };
+    let pause_main = "{kind='stop',target='nn1',at='1s',for='25s'}";
+    let schedules: [&[&str]; 3] = [
+        // The new primary restarts read-only, and the old one returns without its lease.
+        &[ISOLATE_MAIN, "{kind='kill',target='db2',at='44s',for='1s'}"],
+        // The controller crashes before it has stored the lease transfer, or the fence.
+        &[ISOLATE_MAIN, &stall(3), &kill("'sites/lease-requested',after='1s'", "40s")],
+        &[pause_main, &stall(1), &kill("'sites/step',after='2100ms'", "20s")],
+    ];
+    for faults in schedules {
+        assert_eq!(violated(&run("site-failover", faults, &[])), [""; 0], "{faults:?}");
+    }
+}
+
+/// The failover has four steps, so `stop-writers` is the seventh.
+#[test]
+fn failback_survives_crashes() {
+    let schedules: [&[&str]; 4] = [
+        &["{kind='kill',target='operations1',on={tracepoint='db/writable',nth=2},for='5s'}"],
+        &[
+            "{kind='disk-stall',target='nn2',on={event='sites/step',nth=7},for='5s'}",
+            "{kind='power-loss',target='nn2',on={event='sites/fenced',nth=2},for='1s'}",
+        ],
+        &[
+            "{kind='kill',target='nn2',on={event='sites/step',nth=7},for='3s'}",
+            "{kind='network-partition',target='operations1',from='nn2',\
+              on={event='sites/step',nth=7,after='3s'},for='60s'}",
+        ],
+        &["{kind='new-address',target='distcp2',on={event='sites/step',nth=8,after='2500ms'},\
+            for='1s'}"],
+    ];
+    for faults in schedules {
+        let record = run("site-failback", &[&[ISOLATE_MAIN, FAILBACK], faults].concat(), &[]);
+        assert_eq!(violated(&record), [""; 0], "{faults:?}");
+    }
+}
+
+#[test]
+fn interrupted_promotion_does_not_depose_its_replacement() {
+    let later = "{kind='supervise',target='everything',at='4m',for='1s'}";
+    for fault in [
+        "{kind='kill',target='db1',on={tracepoint='db/writable',nth=2},for='40s'}",
+        "{kind='stop',target='db1',on={event='sites/step',nth=6,after='3500ms'},for='40s'}",
+    ] {
+        let record = run("site-failback", &[ISOLATE_MAIN, FAILBACK, fault, later], &[]);
+        let is_active = |name| record.active_at_end.iter().any(|active| active == name);
+        assert_eq!(["db1", "db2"].map(is_active), [false, true], "{fault}");
+    }
+}
+
+#[test]
+fn patched_namenode_syncs_the_edits_that_it_replays() {
+    let faults = [
+        "{kind='kill',target='nn1',on={tracepoint='engine/disk-write',effects=0},for='1s'}",
+        "{kind='power-loss',target='nn1',on={tracepoint='nn/started',after='4s'},for='1s'}",
+    ];
+    let fails = |profile: &str| {
+        let profile = format!("config.hdfs.profile={profile}");
+        let sets = ["config.sites.hadr.site-failover.threshold=1000", &profile];
+        !run("site-failover", &faults, &sets).violations.is_empty()
+    };
+    assert_eq!(["hadoop-3.4", "hadoop-3.4-patched"].map(fails), [true, false]);
+}

@@ -54,6 +54,7 @@ pub(super) const STANDBY_TIMEOUT: u32 = 15;
 pub(super) const RESTORED: u32 = 16;
 pub(super) const FORCED: u32 = 17;
 pub(super) const PROMOTE: u32 = 18;
+pub(super) const DEMOTE: u32 = 19;
 
 const DISK_FULL_NAME: &str = "pause before a full disk";
 const LOCK_WAIT_NAME: &str = "database lock wait time-out";
@@ -216,6 +217,7 @@ impl Database {
             (Input::Timer(tag @ Tag { kind: PROMOTE, .. }), _) => {
                 ctx.arm(SimDuration::from_secs(1), tag);
             }
+            (Input::Timer(Tag { kind: DEMOTE, .. }), _) => {}
             (input, Some(recovery)) => {
                 if recovery.step(input, &self.options, ctx) {
                     self.recovery = None;
@@ -369,6 +371,7 @@ impl Node {
                 GROUP_TICK => self.on_group_tick(ctx),
                 GROUP_JOIN => self.try_join(ctx),
                 PROMOTE => self.promote(ctx),
+                DEMOTE => self.demote(None),
                 FORCED => self.bootstrap_group(ctx),
                 WRITER => self.flush(ctx),
                 STANDBY_TIMEOUT => self.on_standby_timeout(tag.arg, ctx),

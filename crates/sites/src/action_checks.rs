@@ -7,27 +7,32 @@ use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::firewall::Rule;
 
-/// The servers that cannot serve the applications, according to their last response.
+/// The last response of each server to a firewall rule.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ClosedServers(OrdSet<ProcessId>);
+pub(super) struct ClosedServers {
+    closed: OrdSet<ProcessId>,
+    /// The host is up, but the server is not running.
+    stopped: OrdSet<ProcessId>,
+}
 
 impl ClosedServers {
     pub(super) fn on_confirmed(&mut self, server: ProcessId, rule: Rule) {
+        self.stopped.remove(&server);
         if rule.opened_ns < rule.closed_ns {
-            self.0.insert(server);
+            self.closed.insert(server);
         } else {
-            self.0.remove(&server);
+            self.closed.remove(&server);
         }
     }
 
-    /// The host is up, but the server is not running.
     pub(super) fn on_refused(&mut self, server: ProcessId) {
-        self.0.insert(server);
+        self.stopped.insert(server);
     }
 
     /// A server that was missed would accept writes that the next steps no longer copy.
-    pub(super) fn may_end_fence(&self, servers: &[ProcessId]) -> Checked {
-        require("model/site-fence-is-confirmed", servers.iter().all(|it| self.0.contains(it)))
+    pub(super) fn may_end_fence(&self, servers: &[ProcessId], is_planned: bool) -> Checked {
+        let is_fenced = |it| self.closed.contains(it) || !is_planned && self.stopped.contains(it);
+        require("model/site-fence-is-confirmed", servers.iter().all(is_fenced))
     }
 }
 
@@ -124,11 +129,12 @@ mod tests {
     fn fence_needs_every_server_closed_or_stopped() {
         let mut closed = ClosedServers::default();
         closed.on_confirmed(SERVERS[0], Rule { opened_ns: 1, closed_ns: 2 });
-        assert!(closed.may_end_fence(&SERVERS).is_err());
+        assert!(closed.may_end_fence(&SERVERS, false).is_err());
         closed.on_refused(SERVERS[1]);
-        assert!(closed.may_end_fence(&SERVERS).is_ok());
+        assert!(closed.may_end_fence(&SERVERS, false).is_ok());
+        assert!(closed.may_end_fence(&SERVERS, true).is_err());
         closed.on_confirmed(SERVERS[0], Rule { opened_ns: 3, closed_ns: 0 });
-        assert!(closed.may_end_fence(&SERVERS).is_err());
+        assert!(closed.may_end_fence(&SERVERS, false).is_err());
     }
 
     #[test]

@@ -98,6 +98,14 @@ impl DatabaseFailback {
                     }
                     return;
                 };
+                // An earlier attempt has promoted the home server. A clone would erase its commits.
+                let is_promoted = home_status.source.is_none()
+                    && !primary_status.writable
+                    && primary_status.term <= home_status.term;
+                if mutation!("sites/clone-over-promoted-home", is_promoted, false) {
+                    self.stage = Stage::Promoting;
+                    return;
+                }
                 let source = Some(self.servers.process(primary));
                 let has_all = primary_status.applied <= home_status.received;
                 let is_caught_up = has_all && home_status.applied == home_status.received;

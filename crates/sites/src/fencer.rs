@@ -5,6 +5,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::mutation;
 
 use super::action_checks::ClosedServers;
 use super::firewall::{FIREWALL_PORT, FirewallAdmin, Rule, Rules};
@@ -50,6 +51,21 @@ impl Fencer {
         self.deliver(ctx);
     }
 
+    /// Sends its rule to each of `servers` that has no stored one. A crash can erase a rule after
+    /// it was sent, and the server would then stay closed although this process sees it as open.
+    pub(super) fn send_missing_rules(&mut self, servers: &[ProcessId], ctx: &mut Ctx<'_>) {
+        let count = self.rules.0.len();
+        for server in servers {
+            self.rules.0.entry(*server).or_insert_with(|| {
+                self.unconfirmed.insert(*server, Delivery::default());
+                Rule::default()
+            });
+        }
+        if mutation!("sites/forget-unstored-fence", count < self.rules.0.len(), false) {
+            self.deliver(ctx);
+        }
+    }
+
     pub(super) fn change(&mut self, servers: &[ProcessId], change: Change, ctx: &mut Ctx<'_>) {
         let mut is_changed = false;
         for server in servers {
@@ -79,6 +95,11 @@ impl Fencer {
             self.unconfirmed.get(server).is_some_and(|delivery| !delivery.is_stopped)
         };
         servers.iter().copied().filter(is_unreachable).collect()
+    }
+
+    /// Those of `servers` that have not confirmed their latest rule, even if they are stopped.
+    pub(super) fn unconfirmed(&self, servers: &[ProcessId]) -> Vec<ProcessId> {
+        servers.iter().copied().filter(|server| self.unconfirmed.contains_key(server)).collect()
     }
 
     /// Starts a new attempt for every unconfirmed rule.

@@ -4,12 +4,15 @@
 //! connection at the next request and survives a restart. Replication jobs, monitors and the
 //! server's peers are unaffected. Rules arrive over the network, so a partition delays them.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
+use hadr_core::engine::process::{
+    Conn, ConnEvent, DiskOutcome, Input, Interface, Port, Process, Tag,
+};
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
@@ -31,7 +34,7 @@ pub(super) struct Rule {
     pub(super) closed_ns: u64,
 }
 
-/// A controller sends its rule, and the firewall echoes it once it is in force.
+/// A controller sends its rule, and the firewall echoes it once it is in force and durable.
 pub(super) struct FirewallAdmin;
 
 impl Interface for FirewallAdmin {
@@ -83,6 +86,8 @@ pub(super) struct Firewall {
     rejected: OrdSet<ProcessId>,
     /// Connections from controllers.
     sessions: Vec<Conn>,
+    /// The rules whose write is in progress, oldest first.
+    unsaved: VecDeque<(Conn, Rule)>,
 }
 
 impl Firewall {
@@ -93,6 +98,7 @@ impl Firewall {
             rules: Rules::default(),
             rejected: OrdSet::new(),
             sessions: Vec::new(),
+            unsaved: VecDeque::new(),
         }
     }
 
@@ -115,7 +121,23 @@ impl Firewall {
         if !mutation!("sites/ignore-fence") {
             self.apply_rules();
         }
-        ctx.send::<FirewallAdmin>(conn, rule);
+        self.sessions.push(conn);
+        self.unsaved.push_back((conn, rule));
+        if mutation!("sites/confirm-rule-before-storing") {
+            self.on_saved(DiskOutcome::Done, ctx);
+        }
+    }
+
+    /// A confirmed rule is not sent again, so a power loss must not reopen the server.
+    fn on_saved(&mut self, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
+        let Some((conn, rule)) = self.unsaved.pop_front() else { return };
+        let Some(session) = self.sessions.iter().position(|session| *session == conn) else {
+            return;
+        };
+        self.sessions.remove(session);
+        if outcome == DiskOutcome::Done {
+            ctx.send::<FirewallAdmin>(conn, rule);
+        }
         ctx.close(conn);
     }
 }
@@ -129,7 +151,7 @@ impl Process for Firewall {
                 self.apply_rules();
                 self.server.step(input, ctx);
             }
-            Input::Disk(Tag { kind: SAVED, .. }, _) => {}
+            Input::Disk(Tag { kind: SAVED, .. }, outcome) => self.on_saved(outcome, ctx),
             Input::Connection(conn, ConnEvent::Accepted { port: FIREWALL_PORT, .. }) => {
                 self.sessions.push(conn);
             }

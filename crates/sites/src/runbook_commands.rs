@@ -3,9 +3,15 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent};
+use hadr_core::engine::time::SimDuration;
 use hadr_core::model::copy_job::{CopyJob, JOB_PORT, JobMessage};
+use hadr_core::mutation;
 use hadr_hdfs::internal::FINAL_RUN_PORT;
 use hadr_routing::proxy::api::{HaproxyStats, STATS_PORT, StatsCommand};
+
+/// `TCP_USER_TIMEOUT` of the connection to a copy job. Without it, TCP retransmits to a lost host
+/// for 15 minutes, during which the writers of a failback are stopped.
+const JOB_TIMEOUT: SimDuration = SimDuration::from_secs(60);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PendingCommand {
@@ -53,11 +59,23 @@ impl PendingCommands {
         copies.for_each(|(conn, _)| ctx.abort(conn));
     }
 
-    /// Polls running jobs, because a job whose host lost power reports nothing.
-    pub(super) fn poll(&self, ctx: &mut Ctx<'_>) {
-        for (conn, _) in self.0.iter().filter(|(_, pending)| *pending == PendingCommand::Copying) {
+    /// Polls running jobs, because a job whose host lost power reports nothing. Returns whether it
+    /// gave up on one.
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let count = self.0.len();
+        self.0.retain(|(conn, pending)| {
+            if *pending != PendingCommand::Copying {
+                return true;
+            }
+            let is_lost = ctx.unacknowledged_for(*conn).is_some_and(|time| JOB_TIMEOUT <= time);
+            if mutation!("sites/wait-for-lost-copy-job", is_lost, false) {
+                ctx.abort(*conn);
+                return false;
+            }
             ctx.send::<CopyJob>(*conn, JobMessage::Poll);
-        }
+            true
+        });
+        self.0.len() < count
     }
 
     /// Returns `None` for an unrelated connection, and `Some(Some(succeeded))` when a copy job

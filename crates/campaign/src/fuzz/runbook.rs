@@ -135,10 +135,14 @@ fn moment_in(
     let last = length.saturating_sub(INSTANT);
     let sightings = run.behaviour.features().iter().filter(|hit| span.contains(hit.at));
     let sightings = Vec::from_iter(sightings.map(|hit| (hit.at, hit.by)));
-    let offset = match generator.below(4) {
-        0 if !sightings.is_empty() => return generator.pick(&sightings),
-        0 | 1 => SimDuration::from_nanos(generator.below(last.as_nanos() + 1)),
-        _ => generator.at_or_before(last).min(last),
+    let (at, by) = match generator.below(4) {
+        0 if !sightings.is_empty() => generator.pick(&sightings),
+        0 | 1 => {
+            let offset = SimDuration::from_nanos(generator.below(last.as_nanos() + 1));
+            (span.began + offset, span.controller)
+        }
+        _ => (span.began + generator.at_or_before(last).min(last), span.controller),
     };
-    (span.began + offset, span.controller)
+    // At the first instant, the fault could precede the command that starts the step.
+    (at.max(span.began + INSTANT.min(last)), by)
 }

@@ -36,6 +36,11 @@ pub(crate) const fn in_progress(directory: usize, first: u64) -> FileName {
     FileName(IN_PROGRESS[directory], first)
 }
 
+/// The open segments of a directory.
+pub(crate) fn unfinalized(directory: usize, ctx: &Ctx<'_>) -> Vec<FileName> {
+    ctx.files(IN_PROGRESS[directory])
+}
+
 /// `recoverUnfinalizedSegments`: finalizes open segments at their last valid txid and deletes empty
 /// ones.
 pub(crate) fn recover(directory: usize, ctx: &mut Ctx<'_>) {

@@ -366,6 +366,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 let has_space = self.check_reserve(ctx) && done;
                 self.on_resources_checked(tag.arg, has_space, ctx);
             }
+            tags::RECOVERY_SYNC if done => self.sync_and_load_local_edits(tag.arg, ctx),
+            tags::RECOVERY_SYNC => self.terminate("could not sync the local edit log", ctx),
             tags::FORMATTED => {}
             tags::IMPORTED => self.on_imported(tag.arg, done, ctx),
             tags::IMAGE_READ => self.on_image_read(done, ctx),

@@ -123,6 +123,8 @@ pub(crate) struct Options {
     pub(crate) trash_period: SimDuration,
     /// 3.3.6 selects the streams to tail under the namesystem lock.
     pub(crate) release_3_3: bool,
+    /// Whether startup syncs unfinalized local segments before it replays them. No release does.
+    pub(crate) syncs_recovered_edits: bool,
     pub(crate) rules: Rules,
     pub(super) blocks: BlocksOptions,
     pub(crate) costs: Costs,
@@ -285,6 +287,7 @@ impl Options {
                 false => trash_period,
             },
             release_3_3,
+            syncs_recovered_edits: is_patched,
             rules,
             blocks: BlocksOptions::read(config),
             costs: Costs::read(config),

@@ -9,6 +9,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Port, Tag};
 use hadr_core::history::{HistoryEvent, Position};
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::server::IpcServer;
 
 use super::loading::LoadOutcome;
@@ -127,9 +128,29 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if self.journals.shared.is_some() {
             self.begin_load(super::loading::Purpose::Start, ctx);
         } else {
-            let edits = self.recover_local_edits(image.txid, ctx);
-            self.begin_local_load(edits);
+            self.sync_and_load_local_edits(0, ctx);
         }
+    }
+
+    /// Syncs the next open segment, of which `synced` are done, or else replays the local edits.
+    ///
+    /// The last edits of a crashed NameNode may be only in the page cache. Without the sync, a
+    /// power loss can remove them after they were replayed, and their txids are then used again.
+    pub(super) fn sync_and_load_local_edits(&mut self, synced: u64, ctx: &mut Ctx<'_>) {
+        let directories = 0..self.journals.local_dirs();
+        let open = directories.flat_map(|directory| local_journal::unfinalized(directory, ctx));
+        let next = (0..).zip(open).find(|(nth, _)| *nth == synced);
+        if let Some((_, segment)) = next
+            && mutation!(
+                "namenode/replay-unsynced-edits",
+                self.options.syncs_recovered_edits,
+                false
+            )
+        {
+            return ctx.sync(segment, Tag::with(tags::RECOVERY_SYNC, synced + 1));
+        }
+        let edits = self.recover_local_edits(self.last_applied, ctx);
+        self.begin_local_load(edits);
     }
 
     /// Recovers all local directories and merges their segments that end after txid `image`.

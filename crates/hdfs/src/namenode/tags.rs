@@ -59,6 +59,7 @@ tags! {
     TRASH_LOCK = 40: "namesystem lock of the trash emptier",
     STATE_MONITOR = 41: "namenode ha monitor",
     LIFELINE_HANDLER = 42: "namenode lifeline rpc handler",
+    RECOVERY_SYNC = 43: "sync of unfinalized edits at start",
     SAFEPOINT = 50: "jvm safepoint",
     GC_PAUSE = 51: "gc pause",
 }

@@ -43,7 +43,10 @@ impl Checker for IdsUnique {
         for pair in all.windows(2) {
             let [first, second] = [pair[0], pair[1]];
             let key = (first.resource, first.scope, first.number);
-            if key == (second.resource, second.scope, second.number) {
+            let runbook = findings.runbook.as_ref();
+            if key == (second.resource, second.scope, second.number)
+                && !runbook.is_some_and(|runbook| runbook.may_reissue(first.at, second.at))
+            {
                 let issuer = findings.resource(first.resource);
                 let claim = format!("{issuer} issued the ID {:#x} twice", first.number);
                 let events = vec![first.event, second.event];

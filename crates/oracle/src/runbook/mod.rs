@@ -14,10 +14,10 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
-use hadr_core::history::{HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
+use hadr_core::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, Role, ServiceName};
 
 pub use self::recovery_points::Replication;
-use self::recovery_points::{RecoveryPoints, Write};
+use self::recovery_points::{Commit, RecoveryPoints, Write};
 use self::steps::{Action, RunbookStep, StepLog};
 use crate::{Evidence, Gap, Names};
 
@@ -96,10 +96,15 @@ impl RunbookChecker {
         } else if let HistoryEvent::Led { resource, to } = *event {
             self.on_routed(entry, resource, to, names);
         } else if let HistoryEvent::RoleWrote { resource, position, .. } = *event {
-            self.recovery_points.on_commit(resource, position, entry.at);
+            let commit = Commit { primary: entry.by, position, at: entry.at };
+            self.recovery_points.on_commit(resource, commit);
         } else if let HistoryEvent::CopyPromoted { resource, position } = *event {
-            let is_failover = std::mem::take(&mut self.expects_promotion);
-            self.recovery_points.on_promoted((resource, position), is_failover, entry.at);
+            self.on_promoted(resource, position, entry.at);
+        } else if let HistoryEvent::RoleClaimed { resource, role: Role::Active, .. } = *event
+            && self.recovery_points.has_other_primary(resource, entry.by)
+        {
+            // The server reported no position, so it was not replicating that primary at all.
+            self.on_promoted(resource, Position(0), entry.at);
         } else if let Some(step) = RunbookStep::begun_by(event) {
             if step.action == Action::Promote {
                 self.expects_promotion = !step.is_failback;
@@ -135,6 +140,11 @@ impl RunbookChecker {
         Some(Evidence { claim, events: vec![*switch, entry.event] })
     }
 
+    fn on_promoted(&mut self, database: ResourceName, last: Position, at: SimTime) {
+        let is_failover = std::mem::take(&mut self.expects_promotion);
+        self.recovery_points.on_promoted((database, last), is_failover, at);
+    }
+
     fn on_routed(&mut self, entry: &Stamped, group: ResourceName, to: ProcessId, names: &Names) {
         if let Some(from) = self.routes.insert(group, to) {
             self.left.insert((group, from), (entry.at, entry.event));
@@ -161,6 +171,11 @@ impl RunbookChecker {
         } else {
             Loss::BeyondRpo
         }
+    }
+
+    /// Whether an ID may be issued at both times, because a failover lost its first commit.
+    pub(crate) fn may_reissue(&self, first: SimTime, second: SimTime) -> bool {
+        self.recovery_points.loses_commits_between(first, second)
     }
 
     /// Services are healthy during most of a failback, so they do not show that it is complete.

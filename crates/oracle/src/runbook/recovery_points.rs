@@ -36,12 +36,19 @@ pub(super) struct Write {
     pub(super) site: Option<ProcessId>,
 }
 
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Commit {
+    pub(super) primary: ProcessId,
+    pub(super) position: Position,
+    pub(super) at: SimTime,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct RecoveryPoints {
     /// The time of the last snapshot that each job has copied in full.
     copied: OrdMap<(EventName, ProcessId), SimTime>,
     /// Each database's commits since its last promotion.
-    commits: OrdMap<ResourceName, Vec<(Position, SimTime)>>,
+    commits: OrdMap<ResourceName, Vec<Commit>>,
     failovers: Vec<Failover>,
 }
 
@@ -50,8 +57,13 @@ impl RecoveryPoints {
         self.copied.insert((event, job), snapshot);
     }
 
-    pub(super) fn on_commit(&mut self, database: ResourceName, position: Position, at: SimTime) {
-        self.commits.entry(database).or_default().push((position, at));
+    pub(super) fn on_commit(&mut self, database: ResourceName, commit: Commit) {
+        self.commits.entry(database).or_default().push(commit);
+    }
+
+    /// Whether a server other than `server` has committed since the database's last promotion.
+    pub(super) fn has_other_primary(&self, database: ResourceName, server: ProcessId) -> bool {
+        self.commits.get(&database).into_iter().flatten().any(|commit| commit.primary != server)
     }
 
     /// `last` is the replica's last position. Only a failover may leave commits behind.
@@ -62,9 +74,9 @@ impl RecoveryPoints {
         at: SimTime,
     ) {
         let commits = self.commits.remove(&database).unwrap_or_default();
-        let first_lost = commits.iter().find(|(position, _)| last < *position);
-        if is_failover && let Some((_, committed)) = first_lost {
-            let recovery_points = vec![(Replication::Log, *committed)];
+        let first_lost = commits.iter().find(|commit| last < commit.position);
+        if is_failover && let Some(commit) = first_lost {
+            let recovery_points = vec![(Replication::Log, commit.at)];
             self.failovers.push(Failover { at, destination: None, recovery_points });
         }
     }
@@ -91,6 +103,15 @@ impl RecoveryPoints {
         let recovery_points = services.iter().filter_map(|it| Some((*it, recovery_point(it)?)));
         let recovery_points = recovery_points.collect();
         self.failovers.push(Failover { at, destination: Some(destination), recovery_points });
+    }
+
+    /// Whether a failover between these times lost the database commits of the earlier one.
+    pub(super) fn loses_commits_between(&self, earlier: SimTime, later: SimTime) -> bool {
+        self.failovers.iter().any(|failover| {
+            let mut points = failover.recovery_points.iter();
+            (earlier..=later).contains(&failover.at)
+                && points.any(|(of, point)| *of == Replication::Log && *point <= earlier)
+        })
     }
 
     /// Whether the write was sent before a failover, and acknowledged after its recovery point.

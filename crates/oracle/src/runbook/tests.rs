@@ -126,6 +126,24 @@ fn failover_may_lose_only_commits_that_the_replica_lacks() {
 }
 
 #[test]
+fn server_without_a_source_lacks_every_commit() {
+    let claim = HistoryEvent::RoleClaimed { resource: DATABASE, role: Role::Active, term: Term(2) };
+    let history = |by| History::new().table(1).begin(false, Action::Promote).then(by, &[claim]);
+    assert_eq!([MAIN, REMOTE].map(|by| history(by).may_lose(TABLES, 1)), [false, true]);
+}
+
+#[test]
+fn only_the_id_of_a_lost_commit_may_be_issued_again() {
+    let issued = |number| [HistoryEvent::Issued { resource: DATABASE, among: 0, number }];
+    let reissue = |number| {
+        let before = History::new().table(1).then(CLIENT, &issued(1));
+        let after = before.table(2).then(CLIENT, &issued(2)).promote(false, 1);
+        after.then(CLIENT, &issued(number)).violated()
+    };
+    assert_eq!([1, 2].map(reissue), [vec!["log/ids-unique"], vec![]]);
+}
+
+#[test]
 fn catches_divergence_and_ignores_a_late_acknowledgement() {
     assert_eq!(History::new().switch_to(REMOTE).file(1, MAIN).violated(), [DIVERGENCE]);
     let late = History::new().invoke(FILES, 1).switch_to(REMOTE).acknowledge_file(1, MAIN);

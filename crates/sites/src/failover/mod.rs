@@ -188,7 +188,9 @@ impl SiteFailover {
 
     fn check(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.plan.interval, Tag::new(CHECK));
-        self.commands.poll(ctx);
+        if self.commands.poll(ctx) {
+            self.on_copied(false, ctx);
+        }
         if self.next_round(ctx) {
             self.failed_checks = 0;
             if mutation!(
@@ -334,6 +336,9 @@ impl SiteFailover {
             let change = if stored.is_some() { Change::Withdraw } else { Change::Open };
             if self.execution.is_none() {
                 self.change_firewalls(self.site, change, ctx);
+                if let Some(site) = self.plan.sites.get(self.site) {
+                    self.fencer.send_missing_rules(&site.firewalls, ctx);
+                }
             }
             self.schedule_mirrors(ctx);
         } else if self.plan.runbook.uses_firewalls() {

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
@@ -204,7 +205,7 @@ impl SiteFailover {
     pub(super) fn on_step_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let Some((execution, step)) = self.current() else { return };
         if execution.wait == Wait::Firewalls {
-            let unreachable = self.fencer.unreachable(&self.plan.sites[execution.from].firewalls);
+            let unreachable = self.open_servers(execution.from, execution.direction);
             Self::record(FENCE_FAILED, unreachable.len() as u64, ctx);
             if !self.plan.runbook.keep_read_only {
                 self.fencer.change(&unreachable, Change::Withdraw, ctx);
@@ -333,7 +334,10 @@ impl SiteFailover {
 
     /// Returns to the `redirect` step if a restart interrupted its transfer.
     pub(super) fn resume_transfer(&mut self, ctx: &mut Ctx<'_>) {
-        self.transfer.iter_mut().for_each(|transfer| transfer.resume(ctx));
+        if let Some((transfer, site)) = self.transfer.as_mut().zip(self.plan.sites.get(self.site)) {
+            transfer.resume(ctx);
+            transfer.repeat_unless_to(site.representative);
+        }
         let Some(to) = self.awaited_site() else { return };
 
         let (direction, steps) = if to == 0 {
@@ -405,16 +409,35 @@ impl SiteFailover {
         }
     }
 
+    /// The servers of a site that may still serve the applications.
+    ///
+    /// A stopped server is open when it restarts, until its rule arrives. A failover cannot wait
+    /// for that, but a failback must, or its last copy would miss the writes of that interval.
+    fn open_servers(&self, site: usize, direction: Direction) -> Vec<ProcessId> {
+        let servers = &self.plan.sites[site].firewalls;
+        match direction {
+            Direction::Failback if !mutation!("sites/stopped-server-counts-as-closed") => {
+                self.fencer.unconfirmed(servers)
+            }
+            Direction::Failover | Direction::Failback => self.fencer.unreachable(servers),
+        }
+    }
+
     pub(super) fn on_firewall_response(&mut self, ctx: &mut Ctx<'_>) {
-        let is_closed =
-            |site: usize| self.fencer.unreachable(&self.plan.sites[site].firewalls).is_empty();
-        if let Some(site) = self.unfenced_site.take_if(|site| is_closed(*site)) {
+        if let Some(site) = self.unfenced_site
+            && self.open_servers(site, Direction::Failover).is_empty()
+        {
+            self.unfenced_site = None;
             Self::record(FENCED, site as u64 + 1, ctx);
         }
-        if let Some(Execution { wait: Wait::Firewalls, from, .. }) = self.execution
-            && mutation!("sites/fence-without-confirmation", is_closed(from), true)
-        {
-            ctx.check(self.fencer.closed.may_end_fence(&self.plan.sites[from].firewalls));
+        let Some(Execution { wait: Wait::Firewalls, from, direction, .. }) = self.execution else {
+            return;
+        };
+        let is_closed = self.open_servers(from, direction).is_empty();
+        if mutation!("sites/fence-without-confirmation", is_closed, true) {
+            let (servers, is_planned) =
+                (&self.plan.sites[from].firewalls, direction == Direction::Failback);
+            ctx.check(self.fencer.closed.may_end_fence(servers, is_planned));
             Self::record(FENCED, from as u64 + 1, ctx);
             self.end_step(ctx);
         }

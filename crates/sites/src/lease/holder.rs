@@ -1,6 +1,7 @@
 //! An agent in front of a server, which renews its leases and rejects applications without them.
 //!
-//! In front of a database, it also delays a promotion until the lease has been transferred.
+//! In front of a database, it also delays a promotion until the lease has been transferred, and
+//! makes a primary read-only once its lease belongs to another server.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration, Wall};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
 use hadr_rdbms::api::{DatabaseCommand, DatabaseConsole, MySql, Packet, Reply, Statement};
-use hadr_rdbms::internal::DELAYED_PROMOTION;
+use hadr_rdbms::internal::{DELAYED_PROMOTION, DEMOTION};
 
 use super::placement::Leases;
 use super::transfer::{Progress, Transfer};
@@ -32,6 +33,8 @@ const RENEWALS_PER_LEASE: u64 = 3;
 struct Link {
     conn: Option<Conn>,
     has_answered: bool,
+    /// When the last renewal was sent, if the arbiter granted nothing for it.
+    denied: Option<Monotonic>,
 }
 
 /// One arbiter's grant of one lease.
@@ -60,6 +63,8 @@ pub(super) struct Holder {
     sessions: OrdMap<Conn, LeaseId>,
     /// `None` unless the server is a database.
     promotion: Option<Transfer>,
+    /// When the last promotion obtained the lease.
+    promoted: Option<Monotonic>,
     grants: Grants,
 }
 
@@ -72,7 +77,8 @@ impl Holder {
             links: vec![Link::default(); leases.arbiters.len()],
             states: leases.needed_by(process).map(|lease| (lease, state.clone())).collect(),
             sessions: OrdMap::new(),
-            promotion: leases.transfer_by(process),
+            promotion: leases.transfer_by(process).map(Transfer::yielding),
+            promoted: None,
             leases: Arc::new(leases),
             grants: Grants::default(),
         }
@@ -108,6 +114,12 @@ impl Holder {
         let message = ctx.take::<SiteLease>(slot);
         if let Message::Grant { sent, leases } = message {
             self.links[arbiter].has_answered = true;
+            self.links[arbiter].denied = leases.is_empty().then_some(sent);
+            // Otherwise a former primary would pass the health checks while it rejects every
+            // application, and no replacement would be promoted if its successor failed.
+            if mutation!("sites/replaced-primary-stays-writable", self.is_replaced(), false) {
+                self.server.step(Input::Timer(DEMOTION), ctx);
+            }
             let until = sent.after(self.leases.duration);
             for lease in leases {
                 self.grants.on_granted(lease, arbiter, sent);
@@ -124,6 +136,13 @@ impl Holder {
             self.count_votes(lease, ctx);
             ctx.send::<SiteLease>(conn, Message::Release(lease));
         }
+    }
+
+    /// Whether this is a database whose lease a majority has refused since its last promotion.
+    fn is_replaced(&self) -> bool {
+        let denials = self.links.iter().filter(|link| self.promoted < link.denied).count();
+        self.promotion.as_ref().is_some_and(|transfer| transfer.pending_owner().is_none())
+            && self.links.len() / 2 < denials
     }
 
     fn state(&mut self, lease: LeaseId) -> &mut LeaseState {
@@ -206,8 +225,12 @@ impl Holder {
             && ctx.is::<MySql>(slot)
             && matches!(ctx.peek::<MySql>(slot), Packet::Query(Statement::Promote, _))
         {
-            // The manager polls until the server is writable.
             ctx.discard(slot);
+            // The manager gave up while this process was paused, and may have promoted another.
+            if !mutation!("sites/obey-abandoned-promotion", ctx.is_open(conn), true) {
+                return true;
+            }
+            // The manager polls until the server is writable.
             ctx.send::<MySql>(conn, Packet::Reply(Reply::Done));
             transfer.begin(ctx.me(), ctx);
             return true;
@@ -223,6 +246,7 @@ impl Holder {
 
         let progress = transfer.step(input, ctx);
         if progress == Progress::Completed {
+            self.promoted = Some(ctx.now().monotonic);
             self.server.step(Input::Timer(DELAYED_PROMOTION), ctx);
         }
         progress != Progress::Unrelated

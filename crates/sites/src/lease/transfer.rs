@@ -1,13 +1,13 @@
 //! Asks the arbiters to give a lease to a new owner.
 //!
 //! A transfer cannot be withdrawn, because some arbiters may have accepted it. It is therefore
-//! stored, and continues after a restart.
+//! stored before it is sent, and continues after a restart.
 
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
+use hadr_core::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Tag, Timer};
 use hadr_core::engine::storage::volume::{FileName, Record};
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::mutation;
 
 use super::{ARBITER_PORT, Assignment, LeaseId, Message, SiteLease};
@@ -54,6 +54,11 @@ pub(crate) struct Transfer {
     request: Option<Request>,
     deliveries: Vec<Delivery>,
     retry: Timer,
+    /// Whether `request` is durable.
+    is_stored: bool,
+    /// When this incarnation of the process last asked for the transfer.
+    requested: Option<Monotonic>,
+    yields: bool,
     settlements: Settlements,
 }
 
@@ -61,8 +66,22 @@ impl Transfer {
     pub(super) fn new(lease: LeaseId, arbiters: &[ProcessId]) -> Transfer {
         let delivery = |&arbiter| Delivery { arbiter, conn: None, is_confirmed: false };
         let deliveries = arbiters.iter().map(delivery).collect();
-        let settlements = Settlements::default();
-        Transfer { lease, request: None, deliveries, retry: Timer::NONE, settlements }
+        Transfer {
+            lease,
+            request: None,
+            deliveries,
+            retry: Timer::NONE,
+            is_stored: true,
+            requested: None,
+            yields: false,
+            settlements: Settlements::default(),
+        }
+    }
+
+    /// Makes an old request give way to another requester's. A promotion that a crash or partition
+    /// has delayed would otherwise depose the server that was promoted in its place.
+    pub(super) fn yielding(self) -> Transfer {
+        Transfer { yields: mutation!("sites/late-promotion-takes-lease", true, false), ..self }
     }
 
     /// Continues the last transfer when the process starts.
@@ -73,12 +92,21 @@ impl Transfer {
         }
     }
 
+    /// Makes a resumed transfer complete again, unless it was to `owner`. The process may have
+    /// crashed after the transfer, but before it stored what it did next.
+    pub(crate) fn repeat_unless_to(&mut self, owner: ProcessId) {
+        if let Some(request) = self.request.as_mut().filter(|it| it.assignment.owner != owner) {
+            request.is_complete = false;
+        }
+    }
+
     /// The new owner, while a transfer waits for a majority.
     pub(crate) fn pending_owner(&self) -> Option<ProcessId> {
         self.request.filter(|request| !request.is_complete).map(|request| request.assignment.owner)
     }
 
     pub(crate) fn begin(&mut self, owner: ProcessId, ctx: &mut Ctx<'_>) {
+        self.requested = Some(ctx.now().monotonic);
         if self.pending_owner() != Some(owner) {
             let last_epoch = self.request.map_or(0, |request| request.assignment.epoch);
             self.propose(owner, last_epoch, ctx);
@@ -87,18 +115,40 @@ impl Transfer {
 
     fn propose(&mut self, owner: ProcessId, after_epoch: u64, ctx: &mut Ctx<'_>) {
         let epoch = ctx.now().wall.as_nanos().max(after_epoch.saturating_add(1));
+        for delivery in &mut self.deliveries {
+            delivery.is_confirmed = false;
+            delivery.conn.take().into_iter().for_each(|conn| ctx.abort(conn));
+        }
+        // A transfer that a crash had erased would leave the lease with an owner that nothing uses.
+        self.is_stored = mutation!("sites/transfer-before-storing", false, true);
         self.save(Request { assignment: Assignment { epoch, owner }, is_complete: false }, ctx);
-        self.deliveries.iter_mut().for_each(|delivery| delivery.is_confirmed = false);
         self.deliver(ctx);
     }
 
     fn save(&mut self, request: Request, ctx: &mut Ctx<'_>) {
         self.request = Some(request);
-        ctx.replace(REQUEST_FILE, request, Tag::new(SAVED));
+        ctx.replace(REQUEST_FILE, request, Tag::with(SAVED, request.assignment.epoch));
+    }
+
+    fn on_saved(&mut self, epoch: u64, ctx: &mut Ctx<'_>) {
+        if !self.is_stored && self.request.is_some_and(|it| it.assignment.epoch == epoch) {
+            self.is_stored = true;
+            self.deliver(ctx);
+        }
+    }
+
+    fn on_retry(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(request) = self.request.filter(|_| !self.is_stored) {
+            self.save(request, ctx);
+        }
+        self.deliver(ctx);
     }
 
     /// Continues beyond a majority, so that the new owner can later afford to lose an arbiter.
     fn deliver(&mut self, ctx: &mut Ctx<'_>) {
+        if !self.is_stored {
+            return ctx.rearm(&mut self.retry, RETRY_INTERVAL, Tag::new(RETRY));
+        }
         for delivery in self.deliveries.iter_mut().filter(|delivery| !delivery.is_confirmed) {
             if let Some(conn) = delivery.conn {
                 ctx.abort(conn);
@@ -129,7 +179,12 @@ impl Transfer {
 
         // Another requester used a higher epoch, perhaps only because its clock is ahead.
         if current.owner != request.assignment.owner {
-            self.propose(request.assignment.owner, current.epoch, ctx);
+            let now = ctx.now().monotonic;
+            if self.yields && self.requested.is_none_or(|at| at.after(RETRY_INTERVAL) < now) {
+                self.save(Request { assignment: current, is_complete: true }, ctx);
+            } else {
+                self.propose(request.assignment.owner, current.epoch, ctx);
+            }
             return Progress::Handled;
         }
 
@@ -148,7 +203,11 @@ impl Transfer {
         match input {
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(Tag { kind: RETRY, .. }) => {
-                self.deliver(ctx);
+                self.on_retry(ctx);
+                Progress::Handled
+            }
+            Input::Disk(Tag { kind: SAVED, arg: epoch }, DiskOutcome::Done) => {
+                self.on_saved(epoch, ctx);
                 Progress::Handled
             }
             Input::Disk(Tag { kind: SAVED, .. }, _) => Progress::Handled,
