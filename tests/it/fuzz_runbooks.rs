@@ -55,7 +55,7 @@ fn kill_script_needs_the_host_and_power_off_does_not() {
 fn supervision_powers_on_a_fenced_host() {
     let second = "{kind='kill',target='active-namenode',at='8m',until='never'}";
     let supervise = "{kind='supervise',target='everything',at='4m',for='10s'}";
-    let failovers = |faults| run("hdfs-ha-fenced", faults, &[]).failovers.len();
+    let failovers = |faults: &[&str]| run("hdfs-ha-fenced", faults, &[]).failovers.len();
     assert_eq!(failovers(&[ISOLATE_ACTIVE, second]), 1);
     assert_eq!(failovers(&[ISOLATE_ACTIVE, second, supervise]), 2);
 }
@@ -143,9 +143,13 @@ fn loss_of_replicated_files_is_a_violation() {
 #[test]
 fn runbook_steps_pass_action_checks() {
     let kill_copy = "{kind='kill',target='distcp2',on={event='sites/fenced',nth=2},for='20s'}";
-    let record = run("site-failback", &[ISOLATE_MAIN, FAILBACK, kill_copy], &[]);
-    assert!(time_s(&record, "sites/returned").is_some());
-    assert_eq!(violated(&record), [""; 0]);
+    let pause_primary =
+        "{kind='stop',target='db2',on={event='sites/step',nth=6,after='2500ms'},for='4s'}";
+    for fault in [kill_copy, pause_primary] {
+        let record = run("site-failback", &[ISOLATE_MAIN, FAILBACK, fault], &[]);
+        assert!(time_s(&record, "sites/returned").is_some(), "{fault}");
+        assert_eq!(violated(&record), [""; 0], "{fault}");
+    }
 }
 
 #[test]

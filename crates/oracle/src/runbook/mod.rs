@@ -141,8 +141,10 @@ impl RunbookChecker {
     }
 
     fn on_promoted(&mut self, database: ResourceName, last: Position, at: SimTime) {
-        let is_failover = std::mem::take(&mut self.expects_promotion);
-        self.recovery_points.on_promoted((database, last), is_failover, at);
+        self.recovery_points.on_promoted((database, last), self.expects_promotion, at);
+        // The promotion of an aborted failback can complete before the failover has sent its own.
+        let mut steps = self.steps.in_progress();
+        self.expects_promotion &= steps.any(|span| span.step.action == Action::Promote);
     }
 
     fn on_routed(&mut self, entry: &Stamped, group: ResourceName, to: ProcessId, names: &Names) {

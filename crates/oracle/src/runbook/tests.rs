@@ -133,6 +133,13 @@ fn server_without_a_source_lacks_every_commit() {
 }
 
 #[test]
+fn late_promotion_of_a_failback_does_not_count_as_the_failover() {
+    let promoted = [HistoryEvent::CopyPromoted { resource: DATABASE, position: Position(0) }];
+    let late = History::new().begin(false, Action::Promote).then(MAIN, &promoted).table(1).end();
+    assert!(late.then(REMOTE, &promoted).may_lose(TABLES, 1));
+}
+
+#[test]
 fn only_the_id_of_a_lost_commit_may_be_issued_again() {
     let issued = |number| [HistoryEvent::Issued { resource: DATABASE, among: 0, number }];
     let reissue = |number| {
