@@ -133,7 +133,7 @@ impl RunbookChecker {
         let Served { resource, site, .. } = served?;
         let (_, switch) = self.left.get(&(resource, site)).filter(|(at, _)| *at < invoked)?;
         let claim = format!(
-            "the site of {} accepted a write of {} after the applications had moved to another site",
+            "the site of {} accepted a write of {} after the applications had left it",
             names.process(site),
             names.service(service)
         );
