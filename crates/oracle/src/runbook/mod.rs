@@ -18,7 +18,7 @@ use hadr_core::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, Ro
 
 pub use self::recovery_points::Replication;
 use self::recovery_points::{Commit, RecoveryPoints, Write};
-use self::steps::{Action, RunbookStep, StepLog};
+use self::steps::{Action, RUNBOOK_ENDED, RunbookStep, StepLog};
 use crate::{Evidence, Gap, Names};
 
 pub(crate) const DIVERGENCE: &str = "site/no-divergence";
@@ -62,6 +62,9 @@ pub(crate) struct RunbookChecker {
     left: OrdMap<(ResourceName, ProcessId), (SimTime, EventId)>,
     /// Whether the next promotion belongs to a failover. A lease can delay it beyond its step.
     expects_promotion: bool,
+    /// Whether a failover's `redirect` has begun and not ended. If its controller crashes, the
+    /// applications may already write to the destination, where a copy then skips their paths.
+    is_redirecting: bool,
 }
 
 impl RunbookChecker {
@@ -75,6 +78,7 @@ impl RunbookChecker {
             routes: OrdMap::new(),
             left: OrdMap::new(),
             expects_promotion: false,
+            is_redirecting: false,
         }
     }
 
@@ -106,10 +110,14 @@ impl RunbookChecker {
             // The server reported no position, so it was not replicating that primary at all.
             self.on_promoted(resource, Position(0), entry.at);
         } else if let Some(step) = RunbookStep::begun_by(event) {
+            self.is_redirecting = step.action == Action::Redirect && !step.is_failback;
             if step.action == Action::Promote {
                 self.expects_promotion = !step.is_failback;
             }
+        } else if let HistoryEvent::Noted { name: RUNBOOK_ENDED, .. } = *event {
+            self.is_redirecting = false;
         } else if let HistoryEvent::Noted { name, fields: [_, age_ns, ..] } = *event
+            && !self.is_redirecting
             && self.replication.contains(&Replication::Copies(name))
         {
             let snapshot = SimTime::from_nanos(entry.at.as_nanos().saturating_sub(age_ns));

@@ -3,7 +3,7 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, EventName, Position, Term};
 
-use super::steps::{RUNBOOK_ENDED, STEP_BEGAN};
+use super::steps::STEP_BEGAN;
 use super::*;
 use crate::Oracle;
 
@@ -111,6 +111,12 @@ fn failover_may_lose_only_files_after_the_last_copy() {
         before.invoke(FILES, 3).switch_to(REMOTE).acknowledge_file(3, REMOTE).file(4, REMOTE)
     };
     assert_eq!([1, 2, 3, 4].map(|op| history().may_lose(FILES, op)), [false, true, false, false]);
+}
+
+#[test]
+fn copy_during_an_interrupted_redirection_does_not_count() {
+    let interrupted = History::new().file(1, MAIN).begin(false, Action::Redirect).copy_to(REMOTE);
+    assert!(interrupted.switch_to(REMOTE).may_lose(FILES, 1));
 }
 
 #[test]
