@@ -14,11 +14,11 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
-use hadr_core::history::{HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
+use hadr_core::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, Role, ServiceName};
 
 pub use self::recovery_points::Replication;
-use self::recovery_points::{RecoveryPoints, Write};
-use self::steps::{Action, RunbookStep, StepLog};
+use self::recovery_points::{Commit, RecoveryPoints, Write};
+use self::steps::{Action, RUNBOOK_ENDED, RunbookStep, StepLog};
 use crate::{Evidence, Gap, Names};
 
 pub(crate) const DIVERGENCE: &str = "site/no-divergence";
@@ -62,6 +62,9 @@ pub(crate) struct RunbookChecker {
     left: OrdMap<(ResourceName, ProcessId), (SimTime, EventId)>,
     /// Whether the next promotion belongs to a failover. A lease can delay it beyond its step.
     expects_promotion: bool,
+    /// Whether a failover's `redirect` has begun and not ended. If its controller crashes, the
+    /// applications may already write to the destination, where a copy then skips their paths.
+    is_redirecting: bool,
 }
 
 impl RunbookChecker {
@@ -75,6 +78,7 @@ impl RunbookChecker {
             routes: OrdMap::new(),
             left: OrdMap::new(),
             expects_promotion: false,
+            is_redirecting: false,
         }
     }
 
@@ -96,15 +100,24 @@ impl RunbookChecker {
         } else if let HistoryEvent::Led { resource, to } = *event {
             self.on_routed(entry, resource, to, names);
         } else if let HistoryEvent::RoleWrote { resource, position, .. } = *event {
-            self.recovery_points.on_commit(resource, position, entry.at);
+            let commit = Commit { primary: entry.by, position, at: entry.at };
+            self.recovery_points.on_commit(resource, commit);
         } else if let HistoryEvent::CopyPromoted { resource, position } = *event {
-            let is_failover = std::mem::take(&mut self.expects_promotion);
-            self.recovery_points.on_promoted((resource, position), is_failover, entry.at);
+            self.on_promoted(resource, position, entry.at);
+        } else if let HistoryEvent::RoleClaimed { resource, role: Role::Active, .. } = *event
+            && self.recovery_points.has_other_primary(resource, entry.by)
+        {
+            // The server reported no position, so it was not replicating that primary at all.
+            self.on_promoted(resource, Position(0), entry.at);
         } else if let Some(step) = RunbookStep::begun_by(event) {
+            self.is_redirecting = step.action == Action::Redirect && !step.is_failback;
             if step.action == Action::Promote {
                 self.expects_promotion = !step.is_failback;
             }
+        } else if let HistoryEvent::Noted { name: RUNBOOK_ENDED, .. } = *event {
+            self.is_redirecting = false;
         } else if let HistoryEvent::Noted { name, fields: [_, age_ns, ..] } = *event
+            && !self.is_redirecting
             && self.replication.contains(&Replication::Copies(name))
         {
             let snapshot = SimTime::from_nanos(entry.at.as_nanos().saturating_sub(age_ns));
@@ -128,11 +141,18 @@ impl RunbookChecker {
         let Served { resource, site, .. } = served?;
         let (_, switch) = self.left.get(&(resource, site)).filter(|(at, _)| *at < invoked)?;
         let claim = format!(
-            "the site of {} accepted a write of {} after the applications had moved to another site",
+            "the site of {} accepted a write of {} after the applications had left it",
             names.process(site),
             names.service(service)
         );
         Some(Evidence { claim, events: vec![*switch, entry.event] })
+    }
+
+    fn on_promoted(&mut self, database: ResourceName, last: Position, at: SimTime) {
+        self.recovery_points.on_promoted((database, last), self.expects_promotion, at);
+        // The promotion of an aborted failback can complete before the failover has sent its own.
+        let mut steps = self.steps.in_progress();
+        self.expects_promotion &= steps.any(|span| span.step.action == Action::Promote);
     }
 
     fn on_routed(&mut self, entry: &Stamped, group: ResourceName, to: ProcessId, names: &Names) {
@@ -161,6 +181,11 @@ impl RunbookChecker {
         } else {
             Loss::BeyondRpo
         }
+    }
+
+    /// Whether an ID may be issued at both times, because a failover lost its first commit.
+    pub(crate) fn may_reissue(&self, first: SimTime, second: SimTime) -> bool {
+        self.recovery_points.loses_commits_between(first, second)
     }
 
     /// Services are healthy during most of a failback, so they do not show that it is complete.

@@ -3,7 +3,7 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, EventName, Position, Term};
 
-use super::steps::{RUNBOOK_ENDED, STEP_BEGAN};
+use super::steps::STEP_BEGAN;
 use super::*;
 use crate::Oracle;
 
@@ -114,6 +114,12 @@ fn failover_may_lose_only_files_after_the_last_copy() {
 }
 
 #[test]
+fn copy_during_an_interrupted_redirection_does_not_count() {
+    let interrupted = History::new().file(1, MAIN).begin(false, Action::Redirect).copy_to(REMOTE);
+    assert!(interrupted.switch_to(REMOTE).may_lose(FILES, 1));
+}
+
+#[test]
 fn failback_may_lose_nothing() {
     assert!(!History::new().switch_to(REMOTE).file(1, REMOTE).switch_to(MAIN).may_lose(FILES, 1));
     assert!(!History::new().table(1).table(2).promote(true, 1).may_lose(TABLES, 2));
@@ -123,6 +129,31 @@ fn failback_may_lose_nothing() {
 fn failover_may_lose_only_commits_that_the_replica_lacks() {
     let history = || History::new().table(1).table(2).promote(false, 1).switch_to(REMOTE).table(3);
     assert_eq!([1, 2, 3].map(|op| history().may_lose(TABLES, op)), [false, true, false]);
+}
+
+#[test]
+fn server_without_a_source_lacks_every_commit() {
+    let claim = HistoryEvent::RoleClaimed { resource: DATABASE, role: Role::Active, term: Term(2) };
+    let history = |by| History::new().table(1).begin(false, Action::Promote).then(by, &[claim]);
+    assert_eq!([MAIN, REMOTE].map(|by| history(by).may_lose(TABLES, 1)), [false, true]);
+}
+
+#[test]
+fn late_promotion_of_a_failback_does_not_count_as_the_failover() {
+    let promoted = [HistoryEvent::CopyPromoted { resource: DATABASE, position: Position(0) }];
+    let late = History::new().begin(false, Action::Promote).then(MAIN, &promoted).table(1).end();
+    assert!(late.then(REMOTE, &promoted).may_lose(TABLES, 1));
+}
+
+#[test]
+fn only_the_id_of_a_lost_commit_may_be_issued_again() {
+    let issued = |number| [HistoryEvent::Issued { resource: DATABASE, among: 0, number }];
+    let reissue = |number| {
+        let before = History::new().table(1).then(CLIENT, &issued(1));
+        let after = before.table(2).then(CLIENT, &issued(2)).promote(false, 1);
+        after.then(CLIENT, &issued(number)).violated()
+    };
+    assert_eq!([1, 2].map(reissue), [vec!["log/ids-unique"], vec![]]);
 }
 
 #[test]
