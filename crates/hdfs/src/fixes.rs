@@ -4,6 +4,7 @@
 use hadr_core::model::Build;
 use hadr_core::protocol::{Bug, Difficulty, with_injected_bugs};
 
+use crate::namenode::options::Options;
 use crate::protocol::namenode::{self, blocks};
 use crate::protocol::qjm;
 
@@ -99,4 +100,10 @@ pub(crate) const ELECTOR: [Bug<hadr_elector::Rules>; 1] = [fix(
     "fix:hdfs-zkfc-requests-lock-twice",
     "one failover promotes, demotes and promotes the same NameNode",
     |rules| rules.asks_once = true,
+)];
+
+pub(crate) const START: [Bug<Options>; 1] = [fix(
+    "fix:hdfs-replays-unsynced-edits",
+    "a NameNode without HA replays edits that a later power loss removes",
+    |options| options.syncs_recovered_edits = true,
 )];

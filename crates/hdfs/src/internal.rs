@@ -12,9 +12,15 @@ pub use crate::zkfc::record::{NEUTRAL as ZKFC_NEUTRAL, SHOULD_FENCE as ZKFC_SHOU
 /// the source's open files (`hdfs debug recoverLease`), since it would otherwise miss their ends.
 pub const FINAL_RUN_PORT: Port = Port(11001);
 
-pub const FIXES: [&[hadr_core::model::BugSpec]; 4] = {
+pub const FIXES: [&[hadr_core::model::BugSpec]; 5] = {
     use hadr_core::model::BugSpec;
 
-    use crate::fixes::{BLOCKS, ELECTOR, JOURNAL, NAMENODE};
-    [&BugSpec::of(&JOURNAL), &BugSpec::of(&NAMENODE), &BugSpec::of(&BLOCKS), &BugSpec::of(&ELECTOR)]
+    use crate::fixes::{BLOCKS, ELECTOR, JOURNAL, NAMENODE, START};
+    [
+        &BugSpec::of(&JOURNAL),
+        &BugSpec::of(&NAMENODE),
+        &BugSpec::of(&BLOCKS),
+        &BugSpec::of(&ELECTOR),
+        &BugSpec::of(&START),
+    ]
 };

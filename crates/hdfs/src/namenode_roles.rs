@@ -202,19 +202,21 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         ),
     };
     if let Some(shared) = custom_journal::build_for(build, placed)? {
-        return Ok(Box::new(NameNode::new(setup, Some(shared))));
+        return Ok(Box::new(NameNode::new(setup, Some(shared)).with_fixes(build)));
     }
     if let Some(filer) = build.population.of_group(FILER, group).next() {
         let shared = NfsJournal::new(filer.process);
-        return Ok(Box::new(NameNode::new(setup, Some(shared))));
+        return Ok(Box::new(NameNode::new(setup, Some(shared)).with_fixes(build)));
     }
     match quorum_journal(build, placed) {
         Some(journal) => {
             check_buffer_capacity(&setup.config)?;
             let shared = QuorumJournal::new(journal, SHARED_JOURNAL_TAGS);
-            Ok(Box::new(NameNode::new(setup, Some(shared))))
+            Ok(Box::new(NameNode::new(setup, Some(shared)).with_fixes(build)))
         }
-        None if is_non_ha => Ok(Box::new(NameNode::<NfsJournal>::new(setup, None))),
+        None if is_non_ha => {
+            Ok(Box::new(NameNode::<NfsJournal>::new(setup, None).with_fixes(build)))
+        }
         None => Err("HA NameNodes require shared edits; add journalnodes or a filer".into()),
     }
 }

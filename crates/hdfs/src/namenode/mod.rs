@@ -149,6 +149,13 @@ pub struct NameNode<S> {
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
+    /// Applies the requested fixes that are options rather than rules.
+    pub(crate) fn with_fixes(mut self, build: &hadr_core::model::Build<'_>) -> NameNode<S> {
+        let options = Arc::unwrap_or_clone(self.options);
+        self.options = Arc::new(crate::fixes::with_fixes(options, &crate::fixes::START, build));
+        self
+    }
+
     /// Creates a NameNode. HA is enabled if `shared` is set.
     pub fn new(setup: NameNodeSetup, shared: Option<S>) -> NameNode<S> {
         assert!(setup.local_edits_dirs.len() <= LOCAL_EDITS_DIRS_MAX);
