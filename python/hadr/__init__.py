@@ -1,0 +1,20 @@
+"""Marks the action that only a leader may take, so that hadr can fuzz a kazoo controller.
+
+See docs/guides/fuzz-your-code.md. This module needs neither kazoo nor greenlet.
+"""
+
+from ._actions import leading, protected, write
+from ._cluster import About, NameNodeReply, about, fence, namenode
+from ._simulator import is_simulated
+
+__all__ = [
+    "About",
+    "NameNodeReply",
+    "about",
+    "fence",
+    "is_simulated",
+    "leading",
+    "namenode",
+    "protected",
+    "write",
+]

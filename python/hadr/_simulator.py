@@ -1,0 +1,33 @@
+"""Connects the public functions to `hadr.kazoo`, without importing it in production."""
+
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+Json = dict[str, Any]
+
+
+class Simulator(NamedTuple):
+    about: Callable[[], Json]
+    emit: Callable[[Json], None]
+    # Emits the named effect and waits for its response.
+    call: Callable[[str, Json], Json]
+
+
+current: Simulator | None = None
+
+
+def is_simulated() -> bool:
+    """Whether this program runs under `python -m hadr.kazoo`."""
+    return current is not None
+
+
+def require(function: str) -> Simulator:
+    if current is None:
+        raise RuntimeError(f"hadr.{function} works only under `python -m hadr.kazoo`")
+    return current
+
+
+def timeout_ms(seconds: float) -> int:
+    if seconds <= 0:
+        raise ValueError("timeout must be positive")
+    return max(1, round(seconds * 1000))

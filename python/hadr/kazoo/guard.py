@@ -1,0 +1,85 @@
+"""Stops a program that would reach a real host or process by accident.
+
+This is no sandbox. Files are not guarded, and extension modules and `ctypes` bypass audit hooks.
+"""
+
+import _posixsubprocess
+import select
+import socket
+import sys
+import traceback
+from typing import NoReturn
+
+from .patching import replace, replace_builtins
+from .process import refuse, unsupported
+
+# https://docs.python.org/3/library/audit_events.html
+_REAL_IO = {
+    "socket.__new__": "open a real socket",
+    "socket.getaddrinfo": "query real DNS",
+    "socket.gethostbyaddr": "query real DNS",
+    "socket.gethostbyname": "query real DNS",
+    "socket.getnameinfo": "query real DNS",
+    "syslog.syslog": "write to the real syslog",
+    "subprocess.Popen": "start a real process",
+    "os.exec": "start a real process",
+    "os.fork": "start a real process",
+    "os.forkpty": "start a real process",
+    "os.posix_spawn": "start a real process",
+    "os.system": "start a real process",
+    "os.kill": "signal a real process",
+    "os.killpg": "signal a real process",
+}
+_OTHER_SCHEDULERS = {"eventlet", "gevent", "trio"}
+
+_allow_io = False
+_is_suspended = False
+
+
+def _refuse_io(action: str, call: str) -> NoReturn:
+    refuse(
+        f"the program tried to {action} ({call}); move the call into a function marked with "
+        "@hadr.protected, skip it if hadr.is_simulated(), or pass --allow-io to hadr.kazoo"
+    )
+
+
+def _is_called_by(package: str) -> bool:
+    frames = traceback.walk_stack(sys._getframe())
+    return any(frame.f_globals.get("__package__") == package for frame, _ in frames)
+
+
+def _audit(event: str, arguments: tuple[object, ...]) -> None:
+    if event in _REAL_IO and not _is_suspended:
+        # Many libraries import asyncio without using it, but each event loop opens a socket pair.
+        if event == "socket.__new__" and _is_called_by("asyncio"):
+            unsupported("asyncio", "use threads")
+        if not _allow_io:
+            _refuse_io(_REAL_IO[event], event)
+    elif event == "import" and arguments[0] in _OTHER_SCHEDULERS:
+        unsupported(str(arguments[0]), "use threads and kazoo's default handler")
+
+
+class Suspended:
+    """A context in which this package itself may fork."""
+
+    def __enter__(self) -> None:
+        global _is_suspended
+        _is_suspended = True
+
+    def __exit__(self, *exception: object) -> None:
+        global _is_suspended
+        _is_suspended = False
+
+
+def install(*, allow_io: bool) -> None:
+    global _allow_io
+    _allow_io = allow_io
+    sys.addaudithook(_audit)
+    if not allow_io:
+        # Otherwise urllib3 opens a socket when it is imported, to test for IPv6.
+        replace(socket, has_ipv6=False)
+        # These have no audit event. `multiprocessing` calls the second directly.
+        replace_builtins(select, select=lambda *_: _refuse_io("wait in real time", "select"))
+        replace_builtins(
+            _posixsubprocess, fork_exec=lambda *_: _refuse_io("start a real process", "fork_exec")
+        )

@@ -1,0 +1,45 @@
+"""Fuzzes a controller from a test, such as one of pytest."""
+
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import sysconfig
+from collections.abc import Sequence
+
+StrPath = str | os.PathLike[str]
+
+
+def binary() -> str:
+    """The `hadr` that was installed with this package, or else the one on `PATH`."""
+    found = shutil.which("hadr", path=sysconfig.get_path("scripts")) or shutil.which("hadr")
+    if found is None:
+        raise FileNotFoundError("cannot find the hadr binary; install the wheel or add it to PATH")
+    return found
+
+
+def fuzz(
+    *program: StrPath,
+    scenario: StrPath = "builtin/fuzz/external.toml",
+    runs: int = 2000,
+    seed: int = 0,
+    out: StrPath = "findings",
+    options: Sequence[str] = (),
+) -> None:
+    """Runs `hadr fuzz`, and raises `AssertionError` with its output unless the campaign passes.
+
+    Args:
+        program: The arguments of `python -m hadr.kazoo`, such as a script and its arguments.
+        out: The folder for findings.
+        options: Further arguments of `hadr fuzz`.
+    """
+    __tracebackhide__ = True
+    arguments = [os.fspath(argument) for argument in program]
+    controller = shlex.join([sys.executable, "-m", "hadr.kazoo", *arguments])
+    command = [binary(), "fuzz", os.fspath(scenario), "--program", f"controller={controller}"]
+    command += ["--runs", str(runs), "--seed", str(seed), "--out", os.fspath(out), *options]
+    result = subprocess.run(command, capture_output=True, encoding="utf-8", check=False)
+    if result.returncode != 0:
+        verdict = {1: "found a violation", 3: "was inconclusive"}.get(result.returncode, "failed")
+        raise AssertionError(f"hadr fuzz {verdict}:\n{result.stdout}{result.stderr}")
