@@ -3,6 +3,12 @@
 See docs/guides/fuzz-your-code.md. This module needs neither kazoo nor greenlet.
 """
 
+import sys
+
+# The wheel has no `requires-python`, because its binary also serves hosts with an older Python.
+if sys.version_info < (3, 10):  # noqa: UP036
+    raise ImportError("the package hadr needs Python 3.10 or later")
+
 from ._actions import leading, protected, write
 from ._cluster import About, NameNodeReply, about, fence, namenode
 from ._simulator import is_simulated

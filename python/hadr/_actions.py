@@ -83,10 +83,10 @@ def leading() -> Iterator[None]:
     if simulator is None:
         yield
         return
-    # Terms must not decrease, and a restarted program cannot know its last one.
-    claim = {"resource": "leadership", "role": "active", "term": 0}
-    simulator.emit({"claimed": claim})
+    simulator.emit(_simulator.role_change("lost", "follower"))
+    simulator.emit(_simulator.role_change("claimed", "active"))
     try:
         yield
     finally:
-        simulator.emit({"lost": claim})
+        simulator.emit(_simulator.role_change("lost", "active"))
+        simulator.emit(_simulator.role_change("claimed", "follower"))

@@ -31,3 +31,8 @@ def timeout_ms(seconds: float) -> int:
     if seconds <= 0:
         raise ValueError("timeout must be positive")
     return max(1, round(seconds * 1000))
+
+
+def role_change(effect: str, role: str) -> Json:
+    # Terms must not decrease, and a restarted program cannot know its last one.
+    return {effect: {"resource": "leadership", "role": role, "term": 0}}

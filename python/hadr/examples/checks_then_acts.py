@@ -17,8 +17,10 @@ def publish() -> bool:
 
 def lead(zk: KazooClient, node: str, interrupted: threading.Event) -> None:
     interrupted.clear()
-    # The session may have expired since the lock was acquired.
-    if zk.exists(node):
+    # The session may have expired since the lock was acquired. `Lock` can also adopt the node of
+    # an earlier session, which is about to be deleted.
+    stat, client_id = zk.exists(node), zk.client_id
+    if stat and client_id and stat.owner_session_id == client_id[0]:
         print("leading")
         while not interrupted.is_set():
             publish()

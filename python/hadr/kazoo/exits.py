@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import NoReturn
 
 from .patching import replace_builtins
-from .process import process, unsupported
+from .process import is_own_file, process, unsupported
 from .scheduler import Waiter, scheduler
 
 _real_kill = os.kill
@@ -18,8 +18,7 @@ _restart_on_error = False
 
 def on_uncaught(error: BaseException, thread: str) -> NoReturn:
     frames = error.__traceback__
-    own = os.path.dirname(__file__) + os.sep
-    while frames and frames.tb_frame.f_code.co_filename.startswith(own):
+    while frames and is_own_file(frames.tb_frame.f_code.co_filename):
         frames = frames.tb_next
     report = "".join(traceback.format_exception(type(error), error, frames))
     if _restart_on_error:

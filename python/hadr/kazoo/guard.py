@@ -11,7 +11,7 @@ import traceback
 from typing import NoReturn
 
 from .patching import replace, replace_builtins
-from .process import refuse, unsupported
+from .process import process, refuse, unsupported
 
 # https://docs.python.org/3/library/audit_events.html
 _REAL_IO = {
@@ -50,6 +50,7 @@ def _is_called_by(package: str) -> bool:
 
 def _audit(event: str, arguments: tuple[object, ...]) -> None:
     if event in _REAL_IO and not _is_suspended:
+        process.on_use()
         # Many libraries import asyncio without using it, but each event loop opens a socket pair.
         if event == "socket.__new__" and _is_called_by("asyncio"):
             unsupported("asyncio", "use threads")

@@ -21,47 +21,48 @@ def _is_importing(name: str) -> bool:
 
 
 def _import_on_trial(name: str, report: int) -> NoReturn:
-    """Reports the modules whose import ends before anything of an incarnation is used."""
+    """Exits with 0 if the module can be shared. Otherwise lists the packages that it had loaded."""
     known, random_state = set(sys.modules), random.getstate()
 
-    def finish() -> NoReturn:
-        if random.getstate() == random_state:
-            new = [module for module in list(sys.modules) if module not in known]
-            # Importing a module also imports the packages above it.
-            unfinished = {module.partition(".")[0] for module in new if _is_importing(module)}
-            safe = [module for module in new if module.partition(".")[0] not in unfinished]
-            with open(report, "w", encoding="utf-8") as file:
-                file.write("\n".join(safe))
-        real_exit(0)
+    def give_up() -> NoReturn:
+        new = [module for module in list(sys.modules) if module not in known and "." not in module]
+        with open(report, "w", encoding="utf-8") as file:
+            file.write(" ".join(module for module in new if not _is_importing(module)))
+        real_exit(1)
 
-    process.on_use = finish
+    process.on_use = give_up
     # The incarnation repeats a failed import, and reports it with the script's traceback.
     with suppress(BaseException):
         importlib.import_module(name)
-    finish()
+        if random.getstate() == random_state:
+            real_exit(0)
+    give_up()
 
 
-def _shareable_modules(name: str) -> list[str]:
-    reader, writer = os.pipe()
-    with guard.Suspended():
-        child = os.fork()
-    if child == 0:
-        _import_on_trial(name, writer)
-    os.close(writer)
-    with open(reader, encoding="utf-8") as file:
-        modules = file.read().split()
-    os.waitpid(child, 0)
-    return modules
+def _try_import(name: str) -> list[str]:
+    """Imports the module if it can be shared, or else returns other modules that it needs."""
+    if name in sys.modules:
+        return []
+    if name.partition(".")[0] not in sys.stdlib_module_names:
+        reader, writer = os.pipe()
+        with guard.Suspended():
+            child = os.fork()
+        if child == 0:
+            _import_on_trial(name, writer)
+        os.close(writer)
+        with open(reader, encoding="utf-8") as file:
+            needed = file.read().split()
+        if os.waitpid(child, 0)[1] != 0:
+            return [module for module in needed if module != name]
+    with suppress(ImportError):
+        importlib.import_module(name)
+    return []
 
 
 def preload(names: list[str]) -> None:
     for name in names:
         parent, _, attribute = name.rpartition(".")
-        if name in sys.modules or (parent and hasattr(sys.modules.get(parent), attribute)):
-            continue
-        is_standard = name.partition(".")[0] in sys.stdlib_module_names
-        modules = [name] if is_standard else _shareable_modules(name)
-        # The last to finish comes first, so that circular imports resolve in their usual order.
-        for module in reversed(modules):
-            with suppress(ImportError):
-                importlib.import_module(module)
+        if not hasattr(sys.modules.get(parent), attribute):
+            # The outermost import ends last, and brings most of the others with it.
+            for dependency in reversed(_try_import(name)):
+                _try_import(dependency)

@@ -27,7 +27,7 @@ class Process:
         self._entropy = random.Random(0)
         self._effects: list[Json | str] = []
         self.recent_log: deque[str] = deque(maxlen=10)
-        # Called whenever the program uses anything that differs between incarnations.
+        # Called whenever the program uses anything that incarnations must not share.
         self.on_use: Callable[[], None] = lambda: None
 
     def start(self, about: Json) -> None:
@@ -87,16 +87,16 @@ class Process:
 process = Process()
 
 
-def format_frames(frames: traceback.StackSummary) -> str:
-    """A traceback without the frames of this package, which the user cannot change."""
-    own = os.path.dirname(__file__) + os.sep
-    shown = [frame for frame in frames if not frame.filename.startswith(own)]
-    return "Traceback (most recent call last):\n" + "".join(traceback.format_list(shown))
+def is_own_file(path: str) -> bool:
+    """Tracebacks omit this package, which the user cannot change."""
+    return os.path.dirname(path) == os.path.dirname(__file__)
 
 
 def refuse(message: str) -> NoReturn:
     """Reports an error at the caller's line, in a way that no `except` clause can hide."""
-    process.fail(f"{format_frames(traceback.extract_stack())}hadr.kazoo: {message}\n")
+    frames = [frame for frame in traceback.extract_stack() if not is_own_file(frame.filename)]
+    heading = "Traceback (most recent call last):\n" if frames else ""
+    process.fail(f"{heading}{''.join(traceback.format_list(frames))}hadr.kazoo: {message}\n")
 
 
 def unsupported(what: str, advice: str = "") -> NoReturn:

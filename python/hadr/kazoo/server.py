@@ -48,6 +48,8 @@ def _dispatch(message: Json, script: Script) -> None:
     match message["input"]:
         case "started":
             process.start(message["about"])
+            # An earlier incarnation may have led, and `process/rejoins` then expects some role.
+            process.emit(_simulator.role_change("claimed", "follower"))
             identity.on_started()
             threads.start_main(script.run)
         case "timer":
