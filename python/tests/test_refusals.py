@@ -1,0 +1,74 @@
+"""What a program may not do ends it with a clear error, even if it catches everything."""
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from driver import Driver, ProgramFailed
+
+Launch = Callable[..., Driver]
+
+SWALLOWING = """
+import asyncio, multiprocessing, os, signal, socket, subprocess
+from kazoo.client import KazooClient
+from kazoo.security import READ_ACL_UNSAFE
+def started():
+    zk = KazooClient()
+    zk.start_async()
+    return zk
+try:
+    {}
+except BaseException:
+    pass
+"""
+
+
+# Each call is harmless if the guard fails.
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        ("socket.socket()", "open a real socket"),
+        ("socket.getaddrinfo(None, 1, flags=socket.AI_NUMERICHOST)", "query real DNS"),
+        ("subprocess.run(['true'])", "start a real process"),
+        ("os.system('true')", "start a real process"),
+        ("os.execvp('true', ['true'])", "start a real process"),
+        ("multiprocessing.get_context('fork').Process().start()", "start a real process"),
+        ("os.kill(0, 0)", "signal a real process"),
+        ("signal.alarm(0)", "does not support `signal.alarm`"),
+        ("asyncio.run(asyncio.sleep(0))", "does not support asyncio"),
+        ("import kazoo.handlers.gevent", "does not support gevent"),
+        ("KazooClient(auth_data=[('digest', 'a:b')])", "does not support authentication"),
+        ("KazooClient(client_id=(1, b''))", "does not support resuming a session"),
+        ("KazooClient(connection_retry={'max_tries': 3})", "limit in `connection_retry`"),
+        ("started().add_auth('digest', 'a:b')", "does not support authentication"),
+        ("started().create('/a', acl=READ_ACL_UNSAFE)", "does not support ACLs"),
+        ("started().get_acls('/')", "does not support ACLs"),
+    ],
+)
+def test_refuses(launch: Launch, call: str, message: str) -> None:
+    with pytest.raises(ProgramFailed) as failure:
+        launch(SWALLOWING.format(call)).run()
+    assert message in str(failure.value)
+    assert 'script.py", line 10' in str(failure.value)
+
+
+def test_limits_the_number_of_clients(launch: Launch) -> None:
+    with pytest.raises(ProgramFailed, match="more than 16 started clients"):
+        launch(SWALLOWING.format("[started() for _ in range(17)]")).run()
+
+
+def test_guards_imported_modules(launch: Launch) -> None:
+    Path("library.py").write_text("import os\nos.system('touch ran')")
+    with pytest.raises(ProgramFailed, match=r"(?s)library\.py.*start a real process"):
+        launch("import library").run()
+    assert not Path("ran").exists()
+
+
+def test_an_option_allows_real_io(launch: Launch) -> None:
+    source = """
+        import socket, subprocess
+        one, other = socket.socketpair()
+        one.send(subprocess.check_output(["echo", "real"]))
+        print(other.recv(4))
+    """
+    assert launch(source, "--allow-io").run() == ["b'real'"]

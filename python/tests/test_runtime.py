@@ -1,0 +1,177 @@
+"""Time, threads, identity, output and exits."""
+
+import os
+import signal
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from driver import Driver, ProgramFailed
+
+Launch = Callable[..., Driver]
+
+
+def test_runs_the_script_as_main(launch: Launch) -> None:
+    driver = launch("import sys; print(__name__, sys.argv, repr(sys.stdin.read()))")
+    assert driver.run() == ["__main__ ['script.py', '--flag', 'value'] ''"]
+    assert (driver.effects[0], driver.effects[-1]) == ("reusable", "exit")
+
+
+def test_clocks_are_virtual(launch: Launch) -> None:
+    source = """
+        import pickle, time
+        from datetime import date, datetime, timezone
+        from time import monotonic, perf_counter_ns, sleep
+        class Holder:
+            convert = time.gmtime
+        sleep(3600.5)
+        print(monotonic(), perf_counter_ns(), time.time(), time.time_ns())
+        now = datetime.now(timezone.utc)
+        print(now, pickle.loads(pickle.dumps(now)) == now)
+        print(date.today().year, datetime.today().year, Holder().convert().tm_year)
+        print(time.strftime("%Y"))
+    """
+    assert launch(source).run() == [
+        "3600.5 3600500000000 1000003600.5 1000003600500000000",
+        "2001-09-09 02:46:40.500000+00:00 True",
+        "2001 2001 2001",
+        "2001",
+    ]
+
+
+def test_identity_depends_only_on_the_input(launch: Launch) -> None:
+    source = """
+        import os, platform, random, secrets, socket, uuid
+        print(socket.gethostname(), socket.getfqdn(), platform.node(), os.uname().nodename)
+        for value in [os.getpid(), uuid.uuid4(), uuid.uuid1(), os.urandom(8), random.random(),
+                      random.Random().random(), secrets.token_hex(), secrets.randbits(64)]:
+            print(value)
+        print(hash("text"))
+    """
+    driver = launch(source)
+    first, other = driver.run("ctl1", seed=1), driver.run("ctl2", seed=2)
+    assert first == driver.run("ctl1", seed=1) == launch(source).run("ctl1", seed=1)
+    assert first[0] == "ctl1 ctl1 ctl1 ctl1"
+    assert set(first) & set(other) == {first[-1]}
+
+
+@pytest.mark.parametrize("value", ["socket.gethostname()", "uuid.uuid4()", "random.random()"])
+def test_imported_modules_get_their_own_identity(launch: Launch, value: str) -> None:
+    Path("settings.py").write_text(f"import random, socket, uuid\nID = {value}")
+    driver = launch("from settings import ID\nprint(ID)")
+    assert driver.run("ctl1", seed=1) != driver.run("ctl2", seed=2)
+
+
+def test_a_circular_import_does_not_share_an_identity(launch: Launch) -> None:
+    Path("settings.py").write_text("import socket, library\nID = socket.gethostname()")
+    Path("library.py").write_text("import settings")
+    assert launch("import settings\nprint(settings.ID)").run("ctl2") == ["ctl2"]
+
+
+def test_modules_are_imported_once_but_keep_no_state(launch: Launch) -> None:
+    Path("library.py").write_text("calls = []\nwith open('imports', 'a') as f: f.write('x')")
+    driver = launch("import library\nlibrary.calls.append(1)\nprint(library.calls)")
+    assert driver.run() == ["[1]"]
+    imports = Path("imports").read_text()
+    assert driver.run() == ["[1]"]
+    assert Path("imports").read_text() == imports
+
+
+def test_threads_run_on_virtual_time(launch: Launch) -> None:
+    source = """
+        import queue, threading, time
+        from concurrent.futures import ThreadPoolExecutor
+        def say(*words):
+            print(time.monotonic(), threading.current_thread().name, *words)
+        items, lock, local = queue.Queue(), threading.RLock(), threading.local()
+        local.value = "main"
+        class Worker(threading.Thread):
+            def run(self):
+                say(lock.acquire(timeout=1), hasattr(local, "value"))
+                with lock:
+                    say(items.get())
+        with lock, lock:
+            Worker(name="worker").start()
+            time.sleep(2)
+        threading.Timer(1, items.put, ["item"]).start()
+        cancelled = threading.Timer(1, say, ["cancelled"])
+        cancelled.start()
+        cancelled.cancel()
+        condition = threading.Condition()
+        with condition:
+            say(condition.wait(2), threading.Semaphore(0).acquire(timeout=1))
+        say(threading.Event().wait(1))
+        with ThreadPoolExecutor(2) as pool:
+            say(list(pool.map(time.sleep, [1, 1, 1])))
+    """
+    assert launch(source).run() == [
+        "1.0 worker False False",
+        "3.0 worker item",
+        "5.0 MainThread False False",
+        "6.0 MainThread False",
+        "8.0 MainThread [None, None, None]",
+    ]
+
+
+def test_exit_waits_only_for_non_daemon_threads(launch: Launch) -> None:
+    source = """
+        import atexit, sys, threading, time
+        atexit.register(lambda: print("atexit", time.monotonic(), end=""))
+        threading.Thread(target=time.sleep, args=[5]).start()
+        threading.Thread(target=time.sleep, args=[9], daemon=True).start()
+        threading.Thread(target=sys.exit).start()
+        sys.exit(3)
+    """
+    driver = launch(source)
+    assert driver.run() == ["sys.exit: 3", "atexit 5.0"]
+    assert driver.effects[-1] == "exit"
+
+
+@pytest.mark.parametrize("call", ["os._exit(1)", "os.kill(os.getpid(), signal.SIGTERM)"])
+def test_a_thread_can_end_the_daemon(launch: Launch, call: str) -> None:
+    source = f"import os, signal, threading\nthreading.Timer(1, lambda: {call}).start()\n"
+    driver = launch(source + "signal.pause()")
+    driver.run()
+    assert (driver.now_ms, driver.effects[-1]) == (1000, "exit")
+
+
+def test_output_and_log_files_go_to_the_timeline(launch: Launch) -> None:
+    source = """
+        import logging, logging.handlers, sys
+        print("one", "two\\nthree")
+        print("error", file=sys.stderr)
+        logging.getLogger("a").warning("unconfigured")
+        handler = logging.handlers.RotatingFileHandler("daemon.log", maxBytes=1, backupCount=1)
+        logging.basicConfig(level="INFO", handlers=[handler])
+        logging.info("filed")
+    """
+    assert launch(source).run() == ["one two", "three", "error", "unconfigured", "INFO:root:filed"]
+    assert not list(Path().glob("daemon.log*"))
+
+
+FAILING_THREAD = "import threading\ndef work():\n    1 / 0\nthreading.Timer(1, work).start()"
+
+
+@pytest.mark.parametrize("source", ["\n\n1 / 0", FAILING_THREAD])
+def test_reports_an_uncaught_exception(launch: Launch, source: str) -> None:
+    with pytest.raises(ProgramFailed, match=r'(?s)script\.py", line 3.*ZeroDivisionError'):
+        launch(source).run()
+
+
+def test_an_uncaught_exception_can_be_an_exit(launch: Launch) -> None:
+    driver = launch(FAILING_THREAD, "--restart-on-error")
+    assert driver.run()[-1].startswith("ZeroDivisionError")
+    assert driver.effects[-1] == "exit"
+
+
+def test_sigquit_prints_the_stack(launch: Launch) -> None:
+    driver = launch("import os\ndef spin():\n    os.write(2, b'in\\n')\n    while 1: pass\nspin()")
+    stdin, stderr = driver.process.stdin, driver.process.stderr
+    assert stdin and stderr
+    about = '{"name": "ctl1", "seed": 1}'
+    print(f'{{"input": "started", "about": {about}, "now_ms": 0, "wall_ms": 0}}', file=stdin)
+    stdin.flush()
+    assert stderr.readline() == "in\n"
+    os.killpg(driver.process.pid, signal.SIGQUIT)
+    assert "most recent call first" in stderr.readline()
+    assert "in spin" in stderr.readline()
