@@ -4,6 +4,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::random::rng::Purpose;
 use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
 use hadr_core::internal::true_time;
 use hadr_pipe::{Conversation, SystemCall, SystemCalls};
 use serde::Deserialize;
@@ -77,6 +78,7 @@ pub(crate) struct Controller {
     pub(crate) power: PowerSwitch,
     /// `None` if the scenario has no protected resource.
     pub(crate) writer: Option<Writer>,
+    pub(crate) resource: ResourceName,
     pub(crate) leadership: Leadership,
     /// The start of the current `BUSY_PERIOD`, and the inputs in it.
     pub(crate) activity: (Monotonic, u32),
@@ -87,6 +89,10 @@ impl Controller {
     fn route(&mut self, input: Input, ctx: &mut Ctx<'_>) -> Option<Value> {
         match input {
             Input::Started => {
+                // A program need only record when it leads. Without any other role,
+                // `process/rejoins` would take a former leader to have left its group.
+                let (resource, role, term) = (self.resource, Role::Follower, Term(0));
+                ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
                 self.leadership.on_news(true_time(ctx));
                 let mut started = self.calls.encode(input, ctx)?;
                 let seed = ctx.random(SEED, ctx.starts().into()).first() >> 16;

@@ -177,6 +177,7 @@ fn controller(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>
         namenodes: NameNodes::new(&namenodes),
         power: PowerSwitch::new(peers.iter().chain(&namenodes).map(by_name).collect()),
         writer: resource.map(|resource| Writer::new(resource, is_periodic)),
+        resource: leadership,
         leadership: Default::default(),
         activity: Default::default(),
     }))
