@@ -51,12 +51,12 @@ def test_a_write_replaces_the_protected_body(launch: Launch) -> None:
     """
     driver = launch(source)
     driver.run()
-    assert [claim["role"] for claim in driver.emitted("claimed")] == ["follower", "active"]
+    assert [claim["role"] for claim in driver.emitted("claimed")] == ["active"]
     for outcome in ["accepted", "unknown", "accepted", "rejected"]:
         driver.reply("write", "written", outcome=outcome)
     assert [write["token"] for write in driver.emitted("write")] == [None, None, 9, 3]
     assert driver.log() == ["True False True", "the outcome of the write is rejected"]
-    assert [claim["role"] for claim in driver.emitted("lost")] == ["follower", "active"]
+    assert [claim["role"] for claim in driver.emitted("lost")] == ["active"]
 
 
 def test_a_token_must_be_an_integer(launch: Launch) -> None:
