@@ -161,10 +161,12 @@ fn no_file_can_start_a_program_and_no_run_is_cached() {
 
     let (_, text) = folder.run(&format!("run {DESIGN} {short} --out one {program}"));
     assert!(text.contains("controller=sh program.sh --password") && !text.contains("hunter2"));
-    let fuzz = format!("fuzz {DESIGN} --runs 16 --shard 1/1 --out shards --quiet {program}");
-    folder.run(&fuzz);
+    let fuzz = format!("fuzz {DESIGN} --runs 16 --shard 1/1 --out shards {program}");
+    let (_, text) = folder.run(&fuzz);
+    let shard = text.lines().find(|line| line.starts_with("shards/")).expect("it is printed");
+    let merge = format!("merge {shard} --out merged");
     let before = started();
-    for command in ["replay one", "replay many", "replay shards", "merge shards --out merged"] {
+    for command in ["replay one", "replay many", "replay shards", &merge] {
         folder.expect(command, 2, "--program controller=");
     }
     assert_eq!(started(), before);

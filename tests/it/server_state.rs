@@ -207,7 +207,8 @@ fn every_unaudited_service_declares_its_unmeasured_harm() {
     (service.measure.loss, service.measure.staleness) = (None, None);
     for spec in Registry::builtin().services().filter(|spec| !spec.writes) {
         service.name = spec.name.to_owned();
-        let has_no_data = ["kerberos-login", "kube-pod-http"].contains(&spec.name);
+        let has_no_data =
+            ["kerberos-login", "kube-pod-http", "protected-write"].contains(&spec.name);
         assert_eq!(record.unmeasured_fields(&service).is_empty(), has_no_data, "{}", spec.name);
     }
 }

@@ -29,7 +29,13 @@ pub(crate) const TRANSITION: EventSpec = EventSpec {
     phrase: "asked {0p} to become {1:standby|active}",
     headline: true,
 };
-pub(crate) const ALL: &[EventSpec] = &[SESSION, NEW_WRITER, REJECTED, FENCED, TRANSITION];
+pub(crate) const AUDIT_ENDED: EventSpec = EventSpec {
+    name: "external/audit-ended",
+    phrase: "has accepted {0} writes since it started",
+    headline: false,
+};
+pub(crate) const ALL: &[EventSpec] =
+    &[SESSION, NEW_WRITER, REJECTED, FENCED, TRANSITION, AUDIT_ENDED];
 
 pub(crate) const DECIDED: TracepointSpec = TracepointSpec {
     name: "external/write:decided",

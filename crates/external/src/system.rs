@@ -3,7 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::Process;
 use hadr_core::engine::process::Interface;
-use hadr_core::history::{EventName, Role};
+use hadr_core::history::Role;
 use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
 use hadr_core::model::{
     Build, ClientSpec, InterfaceSpec, KeySection, Operations, Placed, RoleSpec, SelectionRule,
@@ -52,9 +52,8 @@ const ROLES: &[RoleSpec] = &[
             stop_load: |world, process| {
                 world.command::<ProtectedResource>(process, Message::StopLoad)
             },
-            // Its requests only wait for a write, so there is nothing to read back.
-            audit: |_, _| false,
-            audit_ended: EventName::named("external/audit-ended"),
+            audit: |world, process| world.command::<ProtectedResource>(process, Message::Audit),
+            audit_ended: events::AUDIT_ENDED.event_name(),
         }),
         grouped: false,
         meaning: "resource to which only the leader among the external programs may write",

@@ -257,7 +257,8 @@ impl Sessions {
             Ok(ZkAnswer::Done) => return json!({}),
             Ok(ZkAnswer::Created(path)) => return json!({ "path": **path }),
             Ok(ZkAnswer::Multi(parts)) => {
-                return json!({ "results": Vec::from_iter(parts.iter().map(|it| self.to_json(it))) });
+                let results = Vec::from_iter(parts.iter().map(|part| self.to_json(part)));
+                return json!({ "results": results });
             }
             Ok(ZkAnswer::Stat(stat)) => (json!({}), stat),
             Ok(ZkAnswer::Data(data, stat)) => {

@@ -2,7 +2,7 @@
 //!
 //! For each input the program receives one line of JSON and responds with one line: a list of
 //! effects. It must depend only on its inputs, so that runs are reproducible. A forked run restarts
-//! the program and replays all inputs. docs/reference/pipe-protocol.md lists all inputs and effects.
+//! the program and replays all inputs. docs/reference/pipe-protocol.md lists inputs and effects.
 //!
 //! ```text
 //! > {"now_ms":5120,"input":"message","conn":"keeper","message":{"granted":{"token":3}}}

@@ -122,14 +122,29 @@ fn fails_alike(warm: &Session, plan: &[Fault], cause: &Cause) -> bool {
     })
 }
 
+/// The bugs whose fix alone makes the run pass. Most fixes do not touch a given run, so halving
+/// rules them out in a few runs.
+fn decisive_fixes<'a>(
+    bugs: &'a [String],
+    fails: &impl Fn(&[String], u64) -> bool,
+) -> Vec<&'a String> {
+    let (first, second) = bugs.split_at(bugs.len() / 2);
+    let decisive = |half: &'a [String]| match half {
+        _ if half.is_empty() || fails(half, 1) => Vec::new(),
+        [bug] => vec![bug],
+        _ => decisive_fixes(half, fails),
+    };
+    [decisive(first), decisive(second)].concat()
+}
+
 /// Names the bug behind a failure that patching removes. `fails` takes the bugs to fix and the
 /// number of seeds to try.
 ///
 /// Any fix that shifts the timing can hide a failure. A bug is therefore named if the run still
 /// fails with all others fixed, or if no other fix makes a difference.
 fn responsible_bug(bugs: &[String], fails: impl Fn(&[String], u64) -> bool) -> Option<String> {
-    let (needed, others): (Vec<_>, Vec<_>) =
-        bugs.iter().partition(|bug| !fails(std::slice::from_ref(bug), 1));
+    let needed = decisive_fixes(bugs, &fails);
+    let others = Vec::from_iter(bugs.iter().filter(|bug| !needed.contains(bug)));
     if let [only] = needed[..] {
         return Some(only.clone());
     }
@@ -155,7 +170,8 @@ impl Cause {
         })
     }
 
-    /// Whether `run`, a run of `plan`, has this cause's symptom and mechanisms, and a fault that it needs.
+    /// Whether `run`, a run of `plan`, has this cause's symptom and mechanisms, and a fault that it
+    /// needs.
     pub(crate) fn fits(&self, plan: &[Fault], run: &CheckedRun, design: &Session) -> bool {
         let mut classes = classify(plan, run, design).into_iter().flatten();
         let needs_none = self.needs.iter().all(|need| need == NO_FAULT);

@@ -19,7 +19,7 @@ use hadr_core::history::{ContentHash, HistoryEvent, Outcome, Position, ResourceN
 use hadr_core::model::{Operation, Operations};
 
 use self::terms::Terms;
-use crate::events::{NEW_WRITER, REJECTED, note};
+use crate::events::{AUDIT_ENDED, NEW_WRITER, REJECTED, note};
 
 pub(crate) const PORT: Port = Port(7_000);
 const FILE: FileName = FileName("terms", 0);
@@ -44,6 +44,8 @@ pub(crate) enum Message {
     Present,
     /// From the runner.
     StopLoad,
+    /// From the runner. Requests only wait for a write, so there is nothing to read back.
+    Audit,
 }
 
 pub(crate) struct ProtectedResource;
@@ -58,6 +60,7 @@ impl Interface for ProtectedResource {
             Message::Written { .. } => "written",
             Message::Present => "present",
             Message::StopLoad => "stop-load",
+            Message::Audit => "audit",
         }
     }
 
@@ -163,7 +166,7 @@ impl Resource {
                 self.process_queue(ctx);
             }
             Message::Present if self.terms.writer() == Some(sender) => self.serve_requests(ctx),
-            Message::Present | Message::Written { .. } | Message::StopLoad => {}
+            Message::Present | Message::Written { .. } | Message::StopLoad | Message::Audit => {}
         }
     }
 }
@@ -187,8 +190,10 @@ impl Process for Resource {
             }
             Input::Disk(_, outcome) => self.on_saved(outcome, ctx),
             Input::Admin(slot) => {
-                ctx.discard(slot);
                 self.operations.stop();
+                if let Message::Audit = ctx.take::<ProtectedResource>(slot) {
+                    note(AUDIT_ENDED, [self.writes, 0, 0], ctx);
+                }
             }
             Input::Connection(..) | Input::Granted(_) | Input::Flow(..) => {}
         }

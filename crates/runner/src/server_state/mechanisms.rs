@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
-use hadr_core::history::EventName;
+use hadr_core::history::{EventName, Role};
 use hadr_core::internal::{is_half_open, stalled_connections};
 use hadr_core::model::Placed;
 use hadr_faults::{End, InjectionOutcome};
@@ -89,9 +89,9 @@ pub(super) fn find(
     shortfalls: &Shortfalls,
 ) -> Vec<(Mechanism, Option<String>)> {
     let mut found = Vec::new();
-    let candidates = lost_failover_candidates(view);
-    if candidates.is_some() || has_lost_last_copy(view, shortfalls) {
-        found.push((Mechanism::LAST_COPY_LOST, candidates));
+    let lost = lost_failover_candidates(view).or_else(|| lost_open_block(view));
+    if lost.is_some() || has_lost_last_copy(view, shortfalls) {
+        found.push((Mechanism::LAST_COPY_LOST, lost));
     }
     found.extend(orphaned_row_locks(view).map(|wait| (Mechanism::ROW_LOCKS, Some(wait))));
     found.extend(old_address(view).map(|wait| (Mechanism::OLD_ADDRESS, Some(wait))));
@@ -149,6 +149,22 @@ fn lost_failover_candidates(view: &SessionView<'_>) -> Option<String> {
     }
     let names = Vec::from_iter(names).join(" or ");
     (!names.is_empty()).then(|| format!("{names}, since no standby was synchronous"))
+}
+
+/// Lease recovery cannot close a file without a replica of its last block, even an empty one. HBase
+/// waits for that before it reads a WAL.
+fn lost_open_block(view: &SessionView<'_>) -> Option<String> {
+    let population = view.population();
+    let lost = population.of_role("datanode").find(|server| is_lost(view, server))?;
+    let mut active =
+        population.of_role("namenode").filter(|it| view.holds(it.process, Role::Active));
+    let is_stranded = |report: &Report| {
+        matches!(report, Report::OpenBlock { holders, .. }
+            if holders.iter().all(|holder| *holder == lost.process.0))
+    };
+    (population.of_role("hbase-master").next().is_some()
+        && active.any(|namenode| view.reports(namenode.process).iter().any(is_stranded)))
+    .then(|| format!("the lease recovery of a file whose last block only {} had", lost.name))
 }
 
 /// Data that merely has too few replicas for a write is not lost: a setting blocks it.
