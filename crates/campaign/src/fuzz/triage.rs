@@ -140,26 +140,31 @@ fn decisive_fixes<'a>(
 /// Names the bug behind a failure that patching removes. `fails` takes the bugs to fix and the
 /// number of seeds to try.
 ///
-/// Any fix that shifts the timing can hide a failure. A bug is therefore named if the run still
-/// fails with all others fixed, or if no other fix makes a difference.
+/// Any fix that shifts the timing can hide a failure. So if several do, a bug is named if the run
+/// still fails with all others fixed. If the failure needs several bugs, the first names it.
 fn responsible_bug(bugs: &[String], fails: impl Fn(&[String], u64) -> bool) -> Option<String> {
-    let needed = decisive_fixes(bugs, &fails);
-    let others = Vec::from_iter(bugs.iter().filter(|bug| !needed.contains(bug)));
-    if let [only] = needed[..] {
+    let decisive = decisive_fixes(bugs, &fails);
+    if let [only] = decisive[..] {
         return Some(only.clone());
     }
-    let suffices = |bug: &&String, seeds| {
-        fails(&Vec::from_iter(bugs.iter().filter(|other| other != bug).cloned()), seeds)
+    let suffices = |bug: &&String| {
+        fails(&Vec::from_iter(bugs.iter().filter(|other| other != bug).cloned()), PATCHED_SEEDS)
     };
-    let found = needed.iter().find(|bug| suffices(bug, PATCHED_SEEDS));
-    let found = found.or_else(|| others.iter().find(|bug| needed.is_empty() && suffices(bug, 1)));
-    // Two bugs may be needed together. Either then names the failure.
-    let is_needed = |bug: &&&String| !fails(std::slice::from_ref(bug), PATCHED_SEEDS);
-    let together = || {
-        let all_others = Vec::from_iter(others.iter().copied().cloned());
-        needed.iter().find(is_needed).filter(|_| fails(&all_others, 1))
-    };
-    found.or_else(together).map(|bug| (*bug).clone())
+    if let Some(bug) = decisive.into_iter().find(suffices) {
+        return Some(bug.clone());
+    }
+
+    let (mut fixed, mut needed) = (Vec::new(), Vec::new());
+    for bug in bugs {
+        fixed.push(bug.clone());
+        if !fails(&fixed, 1) {
+            needed.extend(fixed.pop());
+        }
+    }
+    // If the run fails on another seed without them, those fixes only shifted its timing.
+    let is_cure =
+        |bug: &String| !fails(&[&fixed[..], std::slice::from_ref(bug)].concat(), PATCHED_SEEDS);
+    needed.into_iter().find(is_cure)
 }
 
 impl Cause {
@@ -244,7 +249,7 @@ mod tests {
     #[test]
     fn names_the_bug_that_a_failure_needs() {
         assert_eq!(blamed(|present| present.contains('b')).unwrap(), "b");
-        assert_eq!(blamed(|present| present.contains(['b', 'c'])).unwrap(), "b");
+        assert_eq!(blamed(|present| present.contains(['b', 'c'])).unwrap(), "c");
         assert_eq!(blamed(|present| present.contains("bc")).unwrap(), "b");
     }
 

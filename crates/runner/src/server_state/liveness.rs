@@ -129,6 +129,9 @@ impl Session {
         let (mut at_end, mut found) = (None, Vec::new());
         for violation in violations {
             let is_loss = violation.property == acked_writes::PROPERTY.name;
+            if !is_liveness(violation) {
+                found.extend(self.mechanism_of_wipe().map(|wipe| (violation.property, wipe)));
+            }
             if !is_loss && !is_liveness(violation) {
                 continue;
             }

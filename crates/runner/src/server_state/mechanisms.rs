@@ -8,7 +8,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{EventName, Role};
 use hadr_core::internal::{is_half_open, stalled_connections};
 use hadr_core::model::Placed;
-use hadr_faults::{End, InjectionOutcome};
+use hadr_faults::{End, InjectionOutcome, Kind};
 use hadr_status::{ProcessState, Report, View};
 
 use super::liveness::Shortfalls;
@@ -67,10 +67,17 @@ impl Mechanism {
     pub const LAST_COPY_LOST: Mechanism = Mechanism("last-in-sync-copy-lost");
     const OLD_ADDRESS: Mechanism = Mechanism("tcp-timeout-on-old-address");
     const ROW_LOCKS: Mechanism = Mechanism("row-locks-of-vanished-client");
+    const WIPED_VOTER: Mechanism = Mechanism("wiped-zookeeper-votes");
     const REJOIN_LOOP: Mechanism = Mechanism("zookeeper-rejoins-with-full-disk");
 
     pub fn all() -> impl Iterator<Item = Mechanism> {
-        let own = [Self::LAST_COPY_LOST, Self::OLD_ADDRESS, Self::ROW_LOCKS, Self::REJOIN_LOOP];
+        let own = [
+            Self::LAST_COPY_LOST,
+            Self::OLD_ADDRESS,
+            Self::ROW_LOCKS,
+            Self::REJOIN_LOOP,
+            Self::WIPED_VOTER,
+        ];
         own.into_iter().chain(RECORDED.iter().map(|recorded| recorded.mechanism))
     }
 
@@ -107,6 +114,21 @@ pub(super) fn find(
 }
 
 impl Session {
+    /// A server that starts on an empty disk has forgotten what it acknowledged. With
+    /// `db.autocreate` it votes nonetheless, which can break any safety property.
+    pub(super) fn mechanism_of_wipe(&self) -> Option<Mechanism> {
+        let mut faults = self.injector.outcomes().into_iter().zip(self.injector.faults());
+        let has_wiped_voter = faults.any(|(injection, fault)| {
+            let InjectionOutcome::Struck { processes, .. } = injection.fate else { return false };
+            matches!(fault.kind, Kind::DiskWipe { .. })
+                && self.population.of_role("zookeeper").any(|server| {
+                    processes.contains(&server.process)
+                        && server.config.written("db.autocreate") != Some("false")
+                })
+        });
+        has_wiped_voter.then_some(Mechanism::WIPED_VOTER)
+    }
+
     /// Why a run has reached the default event limit, if a real cluster would be as busy.
     pub(crate) fn mechanism_of_abort(&self) -> Option<Mechanism> {
         let view = SessionView(self);
