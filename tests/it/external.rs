@@ -91,7 +91,7 @@ fn only_a_fencing_token_survives_the_fuzzer() {
     let (status, text) = folder.run(&format!("{fuzz} {careless}"));
     assert!(status == 1 && text.starts_with("violated: log/fenced-copy\n"), "{text}");
     assert!(text.contains("minimized to 1 fault") && text.contains("--no-token'"), "{text}");
-    folder.expect(&format!("replay out {careless}"), 1, "a deposed leader");
+    folder.expect(&format!("replay out {careless}"), 1, "is violated; digests match");
     folder.expect(&format!("replay out --runs 8 {}", example("controller.py")), 0, "");
 }
 
