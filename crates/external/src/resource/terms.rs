@@ -59,7 +59,7 @@ impl Terms {
         let Some(current) = self.writer.filter(|current| *current != writer) else { return false };
         let since = |process| self.leaders.get(&process).copied();
         // A deposed leader may still write with its old token until the new one has written, and
-        // may hear news until then. A higher token therefore outranks later news, unless it was
+        // may get news until then. A higher token therefore outranks later news, unless it was
         // made up within a term that had already written.
         if self.highest_token.is_some() && self.highest_token < write.token {
             return Some(write.leader_since) <= since(writer);
