@@ -1,7 +1,7 @@
-//! Programs written against releases 0.1.0 and 0.2.0 still compile.
+//! Programs written against releases 0.1.0, 0.2.0 and 0.3.0 still compile.
 //!
 //! `paths.rs` and `examples/` are those of 0.1.0, and each later release has a folder. The examples
-//! are unchanged copies. Do not edit them.
+//! are unchanged copies, and a release has only those that it added or changed. Do not edit them.
 #![expect(deprecated, reason = "these programs use the released names")]
 #![expect(dead_code, reason = "the examples are compiled, not run")]
 
@@ -12,6 +12,7 @@ macro_rules! methods {
 
 mod paths;
 mod release_0_2;
+mod release_0_3;
 
 #[path = "examples/flow_resumes.rs"]
 mod flow_resumes;
