@@ -2,11 +2,11 @@ import js from '@eslint/js';
 
 export default [
   // Scripts from before these checks are exempt.
-  { ignores: ['target/', 'reports/', 'src/report/{run,compare}/page/*.js'] },
+  { ignores: ['target/', 'reports/', 'crates/report/src/{run,compare}/page/*.js'] },
   js.configs.recommended,
   {
     // A page's scripts are concatenated and share one scope. `tsc` reports undefined names.
-    files: ['src/**/*.js'],
+    files: ['crates/report/src/**/*.js'],
     languageOptions: { sourceType: 'script' },
     rules: { 'no-undef': 'off', 'no-unused-vars': ['error', { vars: 'local' }], eqeqeq: 'error' },
   },

@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::Error;
-use crate::versions::program_hash;
+use crate::program_hash::program_hash;
 
 /// Runs by cell and seed.
 pub(crate) struct Checkpoint<T> {

@@ -102,6 +102,14 @@ impl Error {
         Error::Write { path: path.to_path_buf(), cause }
     }
 
+    pub(crate) fn of_assessment(error: hadr_assess::Error, reproduce: &str) -> Error {
+        match error {
+            hadr_assess::Error::Load(diagnostic) => Error::Load(diagnostic),
+            hadr_assess::Error::InvalidInput(message) => Error::InvalidInput(message),
+            hadr_assess::Error::Panic(cause) => Error::from_panic(&cause, reproduce.to_owned()),
+        }
+    }
+
     pub(crate) fn from_panic(panicked: &Panicked, reproduce: String) -> Error {
         let message = panicked.message.clone();
         match panicked.is_foreign {

@@ -24,47 +24,34 @@
 //! The `hadr` command uses the same code, so the same input gives the same digests in both. To
 //! build that command with your own processes, call [`cli::run`].
 
-mod assess;
 mod builtin;
 mod cache;
 mod checkpoint;
 pub mod cli;
-mod cluster_settings;
-mod command_line;
+mod cluster_input;
 pub mod compare;
 mod compat;
-mod consequences;
 mod error;
 mod exports;
 pub mod extend;
-mod fault_coverage;
 mod files;
 mod folders;
 pub mod fuzz;
-mod ineffective_settings;
-mod inspection;
 mod load;
 mod mode;
 pub mod plan;
-#[doc(hidden)]
-pub mod report;
+mod program_hash;
 mod run_spec;
-mod server_state;
-mod session_timeouts;
-mod simplifications;
 mod simulation;
 mod stderr;
 mod stored;
 mod sweep;
-pub mod systems;
-mod versions;
-mod warnings;
 
 pub use compare::Compare;
 pub use error::Error;
 #[doc(hidden)]
-pub use exports::{campaign, check, faults, measure, oracle, protocols, runner, scenario};
-pub use exports::{clients, engine, history};
+pub use exports::{campaign, check, faults, measure, oracle, protocols, report, runner, scenario};
+pub use exports::{clients, engine, history, systems};
 pub use fuzz::Fuzz;
 pub use hadr_core::collections;
 pub use hadr_runner::record::{Record, Rto, Verdict};

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted};
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Lineage, Session, Watch, Watched, check_commands};
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
-use crate::command_line::{program, quoted};
 use crate::error::{Error, catch_panic};
 use crate::load::{apply_disaster, read_design_or_disaster, read_first_meaning, read_scenario};
 use crate::mode::Mode;

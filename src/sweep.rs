@@ -2,13 +2,13 @@
 
 use hadr_campaign::compare::{Cell, Plan};
 use hadr_campaign::sweep::{Axis, points};
+use hadr_report::command_line::{program, quoted, redact_value};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use crate::Error;
-use crate::command_line::{program, quoted, redact_value};
 use crate::compare::grid::run_command;
 use crate::load::{apply_disaster, is_disaster_override, read, read_first_meaning};
 
@@ -29,26 +29,6 @@ pub(crate) struct SweepGrid {
     pub(crate) scenarios: Vec<Scenario>,
     /// The command that reproduces a run, without the seed.
     pub(crate) commands: Vec<String>,
-}
-
-/// The varied settings, without secrets.
-#[derive(Default)]
-pub(crate) struct Parameters {
-    pub(crate) paths: Vec<String>,
-    /// By cell, then in the order of `paths`.
-    pub(crate) values: Vec<Vec<String>>,
-}
-
-impl Parameters {
-    pub(crate) fn of(axes: &[Axis]) -> Parameters {
-        let values = |point: Vec<usize>| {
-            Vec::from_iter(axes.iter().zip(point).map(|(axis, at)| axis.values[at].clone()))
-        };
-        Parameters {
-            paths: axes.iter().map(|axis| printable(&axis.path)).collect(),
-            values: points(axes).into_iter().flatten().map(values).collect(),
-        }
-    }
 }
 
 impl SweepSpec<'_> {

@@ -13,10 +13,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use hadr_core::model::Registry;
+use hadr_report::versions::Versions;
 use hadr_runner::run_cache::{Key, Store};
 
 use self::folder::CacheFolder;
-use crate::versions::{Versions, program_hash};
+use crate::program_hash::program_hash;
 
 pub(crate) struct DiskCache {
     folder: CacheFolder,

@@ -5,7 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, value_parser};
+use hadr_assess::simulator::Simulator;
+use hadr_assess::{ClusterAssessment, assess, config_files};
 use hadr_core::model::Registry;
+use hadr_report::assess::{FILES, ci, dot, json, page, text};
+use hadr_report::pretty;
+use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
 use serde_json::Value;
 
@@ -18,14 +23,10 @@ use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted, wr
 use super::compare_targets::RecoveryTargetArgs;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome};
-use crate::assess::simulator::Simulator;
-use crate::assess::{ClusterAssessment, assess, config_files};
+use crate::Error;
+use crate::cluster_input::{ClusterInput, inspect};
 use crate::files::authorship::Kind;
 use crate::files::{guard, remove_own};
-use crate::inspection::{ClusterInput, inspect};
-use crate::report::assess::{FILES, ci, dot, json, page, text};
-use crate::report::pretty;
-use crate::versions::Versions;
 
 const EXAMPLE_FILES: [&str; 5] =
     ["core-site.xml", "hdfs-site.xml", "zoo.cfg", "workers", "topology.data"];
@@ -135,14 +136,15 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         progress: &progress,
         reproduce: &reproduce,
     };
-    let assessed = assess(&inspection, args.dr.inputs(), &simulator).map_err(Failure::from);
+    let assessed = assess(&inspection, args.dr.inputs(), &simulator)
+        .map_err(|error| Error::of_assessment(error, &reproduce).into());
     bar.finish_and_clear();
     let mut assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
     inspection.source.complete_findings(&mut assessment.risks);
 
     let mut document = json::document(&assessment, &title);
     Versions::current(&simulator.registry).write_to(&mut document);
-    crate::report::check::coverage::write_to(&inspection.source.coverage(), &mut document);
+    hadr_report::check::coverage::write_to(&inspection.source.coverage(), &mut document);
     write(&args.out, &assessment, &title, &document)?;
     report_to_ci(args, &assessment)?;
     if args.output.format == Format::Json {

@@ -3,9 +3,8 @@
 use std::ops::RangeInclusive;
 
 use clap::Args;
+use hadr_assess::dr::DrInputs;
 use hadr_plan::estate::units;
-
-use crate::assess::dr::DrInputs;
 
 const HEADING: &str = "Disaster recovery";
 

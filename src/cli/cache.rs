@@ -7,12 +7,12 @@ use std::sync::Arc;
 use clap::Args;
 use hadr_core::engine::config::parse_bytes;
 use hadr_core::model::Registry;
+use hadr_report::versions::model_versions;
 use hadr_runner::run_cache::RunCache;
 
 use super::Failure;
 use super::common::print_stderr;
 use crate::cache::DiskCache;
-use crate::versions::model_versions;
 
 const DEFAULT_BYTES: u64 = 1 << 30;
 

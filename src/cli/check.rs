@@ -4,10 +4,14 @@
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
+use hadr_assess::inspection::{Inspection, Source};
 use hadr_campaign::pool::Pool;
 use hadr_check::{CheckReport, Finding, Severity};
 use hadr_core::model::Registry;
 use hadr_import::{ARCHIVE_SEPARATOR, fingerprint};
+use hadr_report::check::{coverage, import_summary, json as check_json, text as check_text};
+use hadr_report::ci::{self, TestResult};
+use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::{SourceSpan, Vocabulary};
@@ -15,11 +19,7 @@ use hadr_scenario::{SourceSpan, Vocabulary};
 use super::common::{OutputStyle, SetArgs, print, print_stderr, program, quoted};
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, locations};
-use crate::inspection::{ClusterInput, Inspection, InspectionError, Source, inspect};
-use crate::report;
-use crate::report::check::{coverage, import_summary, json as check_json, text as check_text};
-use crate::report::ci::{self, TestResult};
-use crate::report::hypothetical::Hypothetical;
+use crate::cluster_input::{ClusterInput, InspectionError, inspect};
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -149,7 +149,7 @@ fn import_failure(error: &Diagnostic, input: &ClusterInput, format: CheckFormat)
         reproduce: quoted(&input.command("check")),
     }];
     match format {
-        CheckFormat::Sarif => print(&report::pretty(&ci::sarif(&results))),
+        CheckFormat::Sarif => print(&hadr_report::pretty(&ci::sarif(&results))),
         CheckFormat::Github => print(&ci::annotations(&results)),
         CheckFormat::Text | CheckFormat::Json => {}
     }
@@ -199,9 +199,9 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
         CheckFormat::Json => {
             let mut document = check_json::json(&checked, &title);
             coverage::write_to(&limits, &mut document);
-            print(&report::pretty(&document));
+            print(&hadr_report::pretty(&document));
         }
-        CheckFormat::Sarif => print(&report::pretty(&check_json::sarif(&checked))),
+        CheckFormat::Sarif => print(&hadr_report::pretty(&check_json::sarif(&checked))),
         CheckFormat::Github => print(&check_json::github(&checked)),
     }
     let unproved = checked

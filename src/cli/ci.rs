@@ -5,13 +5,13 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use hadr_report::ci::{TestResult, annotations, junit, sarif, summary};
+use hadr_report::pretty;
 
 use super::{Failure, Outcome};
 use crate::files::authorship::{Content, Kind};
 use crate::files::write_together;
 use crate::fuzz::store::COMPLETION_PROPERTY;
-use crate::report::ci::{TestResult, annotations, junit, sarif, summary};
-use crate::report::pretty;
 use crate::stderr::print_unescaped;
 
 /// Flags of commands that judge something in a pull request. In a job of GitHub Actions findings

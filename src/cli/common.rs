@@ -9,15 +9,15 @@ use clap::{Args, ValueEnum};
 use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::time::SimDuration;
 use hadr_oracle::Verdict;
+pub(super) use hadr_report::command_line::{program, quoted};
+use hadr_report::format::paint::Paint;
 use hadr_scenario::syntax::source::parse_file_override;
 use hadr_scenario::{Document, Vocabulary, load};
 
 use super::{Failure, Outcome};
-pub(super) use crate::command_line::{program, quoted};
 use crate::files::Disk;
 pub(super) use crate::files::write_files;
 use crate::load::design_overrides;
-use crate::report::format::paint::Paint;
 pub(super) use crate::stderr::print_stderr;
 
 /// When to colour.

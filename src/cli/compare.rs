@@ -11,6 +11,14 @@ use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
 use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
+use hadr_report::command_line::program;
+use hadr_report::compare::page::Language;
+use hadr_report::compare::runs_csv::{self, Labels};
+use hadr_report::compare::text::Assessed;
+use hadr_report::compare::{planes, text};
+use hadr_report::hypothetical::Hypothetical;
+use hadr_report::run::text::TextOptions;
+use hadr_report::versions::model_versions;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 
@@ -23,7 +31,6 @@ use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, compare_gate, compare_page};
 use crate::builtin;
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::command_line::program;
 use crate::compare::availability::check_availability;
 use crate::compare::evaluate::Evaluator;
 use crate::compare::grid::Grid;
@@ -32,14 +39,6 @@ use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::compare::stopping::Stopping;
 use crate::files::write_files;
 use crate::mode::Mode;
-use crate::report;
-use crate::report::compare::page::Language;
-use crate::report::compare::runs_csv::{self, Labels};
-use crate::report::compare::text::Assessed;
-use crate::report::compare::{planes, text};
-use crate::report::hypothetical::Hypothetical;
-use crate::report::run::text::TextOptions;
-use crate::versions::model_versions;
 
 /// Compare designs under disasters: RTO, RPO, split brain and cost
 ///
@@ -386,9 +385,9 @@ fn report_results(
     evaluation: Evaluation,
     registry: Registry,
 ) -> Outcome {
-    let document = report::compare::json::of_evaluation(&evaluation);
+    let document = hadr_report::compare::json::of_evaluation(&evaluation);
     let modes = grid.modes();
-    let document = report::compare::json::with_modes(document, args.mode, &modes);
+    let document = hadr_report::compare::json::with_modes(document, &args.mode.name(), &modes);
     let Evaluation { ref comparison, summary, assessment, service_summary, .. } = evaluation;
     if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
@@ -399,12 +398,12 @@ fn report_results(
     if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
     }
-    let caveats = report::caveats::Caveats::of(grid, comparison, &registry);
+    let caveats = hadr_report::caveats::Caveats::of(&grid.scenarios, comparison, &registry);
     let document = args.parts.labelled(caveats.add_to(document));
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let hypothetical = Hypothetical::of_assessment(&assessment);
     let marked = hypothetical.marked_summary(&summary);
-    let plots = report::plots::plots(&marked);
+    let plots = hadr_report::plots::plots(&marked);
     let csv = runs_csv::labelled_runs(
         comparison,
         &Labels {
@@ -418,9 +417,9 @@ fn report_results(
             ),
         },
     );
-    let json = report::pretty(&document);
+    let json = hadr_report::pretty(&document);
     let manifest =
-        report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
+        hadr_report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
     let mut manifest = args.parts.self_contained(manifest);
     if args.precision.is_some() {
         args.stopping.write_to(&mut manifest);
@@ -429,7 +428,7 @@ fn report_results(
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
     let page = compare_page::page(args, grid, found, (&designs, registry), document)?;
-    let manifest = report::pretty(&manifest);
+    let manifest = hadr_report::pretty(&manifest);
     let mut files = vec![
         ("summary.json".to_string(), json.clone().into_bytes()),
         ("runs.csv".to_string(), csv.into_bytes()),

@@ -5,18 +5,18 @@ use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::regression::Judgement;
 use hadr_campaign::summary::Summary;
 use hadr_core::engine::digest::hash;
+use hadr_report::ci::TestResult;
+use hadr_report::compare::{answer, figures};
+use hadr_report::hypothetical::label_result;
+use hadr_report::run::json::hex;
 use hadr_scenario::Vocabulary;
+use hadr_systems::warnings::HYPOTHETICAL_NOTE;
 
 use super::campaign::was_interrupted;
 use super::common::print_stderr;
 use super::compare::CompareArgs;
 use super::{Failure, Outcome, locations};
 use crate::compare::grid::{BASELINE, Design};
-use crate::report::ci::TestResult;
-use crate::report::compare::{answer, figures};
-use crate::report::hypothetical::label_result;
-use crate::report::run::json::hex;
-use crate::warnings::HYPOTHETICAL_NOTE;
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 

@@ -13,6 +13,8 @@ use hadr_campaign::summary::{CellSummary, ExampleSeeds, Summary};
 use hadr_check as check;
 use hadr_check::{CheckReport, Origin};
 use hadr_core::model::Registry;
+use hadr_report::compare::page as compare_page;
+use hadr_report::compare::page::Source;
 use hadr_runner::Record;
 use hadr_scenario::{Document, Loaded, Vocabulary, load};
 use serde_json::Value;
@@ -22,8 +24,6 @@ use super::{Failure, screening};
 use crate::compare::grid::{Design, Grid};
 use crate::files::Disk;
 use crate::load::design_overrides;
-use crate::report::compare::page as compare_page;
-use crate::report::compare::page::Source;
 
 /// Renders the HTML report of a comparison. `document` is its `summary.json`.
 pub(super) fn page(

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::model::Registry;
+use hadr_report::run::json::hex;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::Vocabulary;
 
 use super::common::print;
 use super::{Failure, Outcome, replay};
-use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stored::snapshot::Snapshot;
 

@@ -5,15 +5,15 @@ use std::path::PathBuf;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use hadr_core::model::Registry;
 use hadr_import::{FileFlag, HOSTS, Inputs};
+use hadr_report::check::import_summary::summary;
 use hadr_scenario::Vocabulary;
 
 use super::common::{print, print_stderr};
 use super::{Failure, Outcome};
 use crate::Error;
+use crate::cluster_input::{ClusterInput, inspect};
 use crate::files::scenario_stamp::stamped;
 use crate::files::write_file;
-use crate::inspection::{ClusterInput, inspect};
-use crate::report::check::import_summary::summary;
 use crate::systems::IMPORTERS;
 
 /// The flags of all registered importers, followed by the options that they share.

@@ -5,6 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::{Args, Command, CommandFactory, ValueEnum};
 use hadr_core::model::Registry;
 use hadr_oracle::PROPERTIES;
+use hadr_report::check::text::label;
+use hadr_report::command_line::program;
+use hadr_report::format::columns;
+use hadr_report::pretty;
 use hadr_scenario::aliases::{ALIASES, standard_name};
 use hadr_scenario::assumptions::cities::round_trips;
 use hadr_scenario::assumptions::hazards::HAZARDS;
@@ -12,16 +16,13 @@ use hadr_scenario::assumptions::price_list::CLOUD_PRICES;
 use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::neutral_targets::NEUTRAL_TARGETS;
 use hadr_scenario::{Document, Vocabulary};
+use hadr_systems::fault_coverage;
 use serde_json::{Value, json};
 
 use super::common::{Format, print};
 use super::{Cli, Failure, Outcome};
-use crate::command_line::program;
+use crate::builtin;
 use crate::load::read;
-use crate::report::check::text::label;
-use crate::report::format::columns;
-use crate::report::pretty;
-use crate::{builtin, fault_coverage};
 
 /// List built-in scenarios, faults, configuration keys and other names
 #[derive(Args)]

@@ -45,9 +45,9 @@ use std::process::ExitCode;
 use clap::{FromArgMatches, Parser, Subcommand};
 use hadr_campaign::pool::Panicked;
 use hadr_core::model::Registry;
+use hadr_report::command_line::{CUSTOM_PROGRAM, quoted, without_secrets};
 
 use crate::Error;
-use crate::command_line::{CUSTOM_PROGRAM, quoted, without_secrets};
 use crate::error::catch_panic;
 
 /// Simulate high availability (HA) and disaster recovery (DR) for the Hadoop stack

@@ -2,7 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use hadr_assess::config_files;
 use hadr_core::model::Registry;
+use hadr_report::plots::file_stem;
+use hadr_report::run::history;
+use hadr_report::{assess, plan};
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::Command;
@@ -10,15 +14,11 @@ use super::compare::{CompareArgs, FolderArgs};
 use super::fuzz::FuzzArgs;
 use super::sweep::{self, SweepArgs};
 use super::years::YearsArgs;
-use crate::assess::config_files;
 use crate::compare::grid::Grid;
 use crate::files::authorship::{Content, Kind};
 use crate::files::destination::resolved;
 use crate::fuzz::store::{ABORTED_DIR, UNSHRUNK_DIR};
 use crate::plan::inputs::read_file as read_estate_file;
-use crate::report::plots::file_stem;
-use crate::report::run::history;
-use crate::report::{assess, plan};
 
 #[derive(Default)]
 pub(super) struct Outputs {

@@ -7,6 +7,10 @@ use clap::{Args, value_parser};
 use hadr_core::model::Registry;
 use hadr_plan::Sampling;
 use hadr_plan::outcome::Status;
+use hadr_report::command_line::program;
+use hadr_report::compare::page::Language;
+use hadr_report::plan::{Report, ci, text};
+use hadr_report::pretty;
 
 use super::cache::CacheArgs;
 use super::campaign::step_bar;
@@ -15,11 +19,7 @@ use super::common::{Format, OutputArgs, print, print_stderr, write_files};
 use super::compare::language;
 use super::compare_targets::ConfidenceArgs;
 use super::{Failure, Outcome};
-use crate::command_line::program;
 use crate::plan::{Planner, RUNS_MAX};
-use crate::report::compare::page::Language;
-use crate::report::plan::{Report, ci, text};
-use crate::report::pretty;
 
 const EXIT_STATUS: &str = "\
 Exit status:

@@ -10,11 +10,11 @@ use clap::{Arg, ArgAction, ArgMatches};
 use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
 use hadr_core::model::Registry;
 use hadr_external::keys::PROGRAM;
+use hadr_report::command_line::PROGRAM_FLAGS;
 use hadr_scenario::Scenario;
 use hadr_scenario::redact::REDACTED;
 
 use super::{Failure, Outcome};
-use crate::command_line::PROGRAM_FLAGS;
 
 const FLAG: &str = "program";
 const COMMANDS: [&str; 9] =

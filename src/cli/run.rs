@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::model::Registry;
+use hadr_report::run_recovery::RunRecovery;
+use hadr_report::versions::Versions;
 use hadr_runner::{Watch, Watched};
 use hadr_scenario::Vocabulary;
 
@@ -13,10 +15,7 @@ use super::common::{Format, OutputArgs, warn_about_keys};
 use super::run_args::RunSpecArgs;
 use super::run_metrics::MetricsArgs;
 use crate::files::write_together;
-use crate::report;
-use crate::report::run_recovery::RunRecovery;
 use crate::run_spec::RunSpec;
-use crate::versions::Versions;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
@@ -64,7 +63,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         audit: false,
     };
     // One more than the page shows, so that it reports the omission.
-    let traced_messages_max = Some(report::run::page::data::MESSAGES_MAX + 1);
+    let traced_messages_max = Some(hadr_report::run::page::data::MESSAGES_MAX + 1);
     let spec = RunSpec { is_one_of_many: true, traced_messages_max, ..args.which.spec() };
     let scenario = spec.load(&registry)?;
     let is_stored = args.out.is_some() || args.output.format == Format::Json;
@@ -78,21 +77,22 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
     let recovery = (!scenario.is_architecture()).then(|| RunRecovery::of(&model, &simulated));
     let record = model.conclude(&scenario, &simulated, &registry);
-    let warnings = crate::warnings::warnings(&scenario, &registry);
-    let mut json = report::run::json::run_with_warnings(&record, &warnings);
+    let warnings = hadr_systems::warnings::warnings(&scenario, &registry);
+    let mut json = hadr_report::run::json::run_with_warnings(&record, &warnings);
     json["recovery"] = serde_json::json!(recovery);
     versions.write_to(&mut json);
-    json["scenario_hash"] = report::run::json::hex(scenario.hash).into();
+    json["scenario_hash"] = hadr_report::run::json::hex(scenario.hash).into();
     json["sources"] = sources.into();
-    let json = report::pretty(&json);
+    let json = hadr_report::pretty(&json);
     match args.output.format {
         Format::Text => {
-            let options = report::run::text::TextOptions {
+            let options = hadr_report::run::text::TextOptions {
                 paint: args.output.paint(),
                 details: args.details,
             };
             let phases = recovery.as_ref().map(RunRecovery::text).unwrap_or_default();
-            args.output.print(&report::run::text::run_with(&record, &phases, &warnings, options));
+            args.output
+                .print(&hadr_report::run::text::run_with(&record, &phases, &warnings, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -100,15 +100,18 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if let Some(folder) = &args.out {
         files.push((folder.join("run.json"), json));
         let session = spec.open(&scenario, &registry)?;
-        let tables = report::run::history::files(&history, &session);
+        let tables = hadr_report::run::history::files(&history, &session);
         files.extend(tables.map(|(name, content)| (folder.join(name), content)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
         // The page plots simulated time, which has no computed phases.
         let record = hadr_runner::Record { services: simulated.services, ..record.clone() };
         let naming = args.metrics.metrics_names;
-        let charts = monitored.map(|all| report::run::metrics::charts(&all, naming));
-        files.push((path.clone(), report::run::page::page_with(&record, &warnings, trace, charts)));
+        let charts = monitored.map(|all| hadr_report::run::metrics::charts(&all, naming));
+        files.push((
+            path.clone(),
+            hadr_report::run::page::page_with(&record, &warnings, trace, charts),
+        ));
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)

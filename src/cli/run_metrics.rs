@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use hadr_core::engine::metrics::Metric;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_report::run::metrics::{Naming, alert_test, open_metrics};
 use hadr_runner::Session;
 use hadr_runner::monitor::Monitored;
 
 use super::{Failure, Outcome};
 use crate::files::guard;
-use crate::report::run::metrics::{Naming, alert_test, open_metrics};
 
 /// A file of about 500 MB.
 const SAMPLES_MAX: u64 = 4_000_000;

@@ -7,6 +7,7 @@ use hadr_campaign::screen::{LEVELS, rankings, trajectory};
 use hadr_campaign::summary::Summary;
 use hadr_campaign::sweep::{Axis, between};
 use hadr_core::model::Registry;
+use hadr_report::compare::page::Screened;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::{ConfigLayer, Disaster, Settings};
@@ -19,7 +20,6 @@ use super::compare::CompareArgs;
 use crate::compare::grid::{Design, Grid};
 use crate::files::Disk;
 use crate::load::{apply_disaster, design_overrides, read_first_meaning, read_scenario};
-use crate::report::compare::page::Screened;
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
 /// invalid, such as more replicas than servers, are excluded. `with_overrides` loads the design

@@ -8,6 +8,8 @@ use std::sync::{Arc, OnceLock};
 use clap::Args;
 use hadr_campaign::shard::{ShardIndex, interleave};
 use hadr_core::model::Registry;
+use hadr_report::shard::{self, Shard};
+use hadr_report::versions::{Versions, model_versions};
 use hadr_scenario::Vocabulary;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -19,9 +21,7 @@ use super::{Command, Failure};
 use crate::checkpoint::{Checkpoint, CheckpointFile};
 use crate::files::write_file;
 use crate::mode::Mode;
-use crate::report::shard::{self, Shard};
 use crate::stored::snapshot::Snapshot;
-use crate::versions::{Versions, model_versions};
 
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]

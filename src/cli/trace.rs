@@ -9,6 +9,8 @@ use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_report::format::paint::Paint;
+use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::trace::{Step, Trace, TraceFilter};
 use hadr_runner::{Record, Watch};
 
@@ -17,9 +19,6 @@ use super::replay::{self, Stored};
 use super::run_args::RunSpecArgs;
 use super::{Failure, Outcome, diff};
 use crate::files::write_file;
-use crate::report;
-use crate::report::format::paint::Paint;
-use crate::report::hypothetical::Hypothetical;
 
 /// What a trace becomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -185,7 +184,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     hypothetical.warning(Paint::PLAIN).inspect(|line| print_stderr(line));
     let (record, trace) = (watched.record, watched.trace.unwrap_or_default());
     if let Some(Stored { history_digest, .. }) = &stored
-        && *history_digest != report::run::json::hex(record.history_digest)
+        && *history_digest != hadr_report::run::json::hex(record.history_digest)
     {
         print_stderr(&format!(
             "{file}: this trace differs from the saved run because the scenario or a model has \
@@ -204,15 +203,15 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         return Err(Failure::BadInput(message));
     }
     let content = match args.format {
-        TraceFormat::Text => report::trace::text::trace(&record, &part),
-        TraceFormat::Svg => report::plots::space_time::draw(&record, &part, (from, to))
+        TraceFormat::Text => hadr_report::trace::text::trace(&record, &part),
+        TraceFormat::Svg => hadr_report::plots::space_time::draw(&record, &part, (from, to))
             .map(|svg| hypothetical.label_plot(svg))
             .ok_or_else(|| Failure::BadInput("--to must be later than --from".to_string()))?,
         TraceFormat::Perfetto => {
-            format!("{}\n", report::trace::perfetto::trace(&record, &part, (from, to)))
+            format!("{}\n", hadr_report::trace::perfetto::trace(&record, &part, (from, to)))
         }
-        TraceFormat::Shiviz => report::trace::shiviz::log(&trace, &part),
-        TraceFormat::Edn => report::trace::edn::history(&record, &part),
+        TraceFormat::Shiviz => hadr_report::trace::shiviz::log(&trace, &part),
+        TraceFormat::Edn => hadr_report::trace::edn::history(&record, &part),
     };
     match &args.output {
         Some(path) => Ok(write_file(path, content)?),

@@ -10,6 +10,7 @@ use hadr_campaign::drill::load_drill_with_notes;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
@@ -17,11 +18,9 @@ use super::cache::CacheArgs;
 use super::campaign::{CampaignOptions, replicate};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::{Failure, Outcome};
-use crate::command_line::{program, quoted};
 use crate::compare::replicate::RUNS_MAX;
 use crate::files::{Disk, make_folder, write_files};
 use crate::load::read_scenario;
-use crate::report;
 
 /// Compare measurements from a real cluster with the simulation
 ///
@@ -182,13 +181,13 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
     let table = validate(&cases, &simulated);
 
-    let json = report::pretty(&report::validate::json::table(&table, &reproduce));
-    let document = report::validate::table::markdown(&table, "plots");
+    let json = hadr_report::pretty(&hadr_report::validate::json::table(&table, &reproduce));
+    let document = hadr_report::validate::table::markdown(&table, "plots");
     let mut files = vec![
         ("validation.json".to_string(), json.clone().into_bytes()),
         ("validation.md".to_string(), document.into_bytes()),
     ];
-    for (stem, svg) in report::plots::validation(&table) {
+    for (stem, svg) in hadr_report::plots::validation(&table) {
         files.push((format!("plots/{stem}.svg"), svg.into_bytes()));
     }
     write_files(&args.out, &files)?;
@@ -196,7 +195,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         Format::Json => args.output.print(&json),
         Format::Text => {
             let paint = args.output.paint();
-            args.output.print(&report::validate::table::text(&table, paint, &reproduce));
+            args.output.print(&hadr_report::validate::table::text(&table, paint, &reproduce));
             let written = args.out.display();
             args.output.print(&format!("written: {written}/validation.md, validation.json, plots"));
         }

@@ -11,6 +11,8 @@ use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, r
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted};
+use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
@@ -21,13 +23,10 @@ use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::checkpoint::Checkpoint;
-use crate::command_line::{program, quoted};
 use crate::compare::availability::FaultFreeCheck;
 use crate::files::authorship::episode_name;
 use crate::files::write_files;
 use crate::load::{read_assumptions, read_scenario};
-use crate::report;
-use crate::report::hypothetical::Hypothetical;
 
 /// The episodes of all seeds stay in memory.
 const RUNS_MAX: u64 = 10_000_000;
@@ -140,15 +139,15 @@ impl YearsArgs {
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
         let simplest = estimate.whole.broken.iter().map(|broken| broken.simplest);
         let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
-        let json = report::years::json(&design.name, &estimate, &repeat);
-        let json = report::pretty(&self.parts.labelled(hypothetical.label_json(json)));
+        let json = hadr_report::years::json(&design.name, &estimate, &repeat);
+        let json = hadr_report::pretty(&self.parts.labelled(hypothetical.label_json(json)));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
         self.parts.clear_checkpoint();
         match self.output.format {
             Format::Text => {
                 let page =
-                    report::years::text(&design.name, &estimate, &repeat, self.output.paint());
+                    hadr_report::years::text(&design.name, &estimate, &repeat, self.output.paint());
                 self.output.print(&format!("{page}reproduce: {}", self.reproduce()));
                 hypothetical.warning(self.output.paint()).inspect(|line| self.output.print(line));
                 self.output

@@ -8,6 +8,7 @@ use hadr_campaign::regression::Criterion;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted};
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Record, check_commands};
 use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
@@ -15,7 +16,6 @@ use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
 use super::spec::CompareSpec;
 use crate::Error;
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::command_line::{program, quoted};
 use crate::load::{
     design_overrides, has_faults, needs_first_meaning, read, read_design_or_disaster,
     read_first_meaning, read_scenario,
@@ -200,8 +200,8 @@ impl Grid {
     }
 
     /// The mode of each cell, or `None` if its disaster is not applicable.
-    pub(crate) fn modes(&self) -> Vec<Option<Mode>> {
-        self.scenarios.iter().map(|scenario| scenario.as_deref().map(Mode::of)).collect()
+    pub(crate) fn modes(&self) -> Vec<Option<String>> {
+        self.scenarios.iter().map(|scenario| Some(Mode::of(scenario.as_ref()?).name())).collect()
     }
 
     /// Fails if there is nothing to run.

@@ -24,6 +24,8 @@ pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
 pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
 use hadr_core::model::{Registry, System};
+use hadr_report::caveats::Caveats;
+use hadr_report::compare::json::{of_evaluation, with_modes};
 use hadr_runner::run_cache::RunCache;
 
 use self::availability::check_availability;
@@ -35,8 +37,6 @@ use crate::cache::DiskCache;
 use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
 pub use crate::mode::Mode;
-use crate::report::caveats::Caveats;
-use crate::report::compare::json::{of_evaluation, with_modes};
 
 /// A builder for a comparison, which runs each design under each disaster with the same seeds.
 ///
@@ -269,7 +269,7 @@ impl Compare {
         let evaluation =
             grid.evaluate(&comparison, evaluator, |plan| replicator.run(plan, &pool))?;
         let was_interrupted = self.stop.load(Ordering::Relaxed);
-        let document = with_modes(of_evaluation(&evaluation), spec.mode, &grid.modes());
+        let document = with_modes(of_evaluation(&evaluation), &spec.mode.name(), &grid.modes());
         let Evaluation { mut comparison, summary, assessment, .. } = evaluation;
         for (records, command) in comparison.records.iter_mut().zip(&grid.commands) {
             for record in records {
@@ -284,7 +284,7 @@ impl Compare {
             checkpoint.file.remove();
         }
         Ok(CompareReport {
-            json: Caveats::of(&grid, &comparison, registry).add_to(document),
+            json: Caveats::of(&grid.scenarios, &comparison, registry).add_to(document),
             summary,
             assessment,
             gate,

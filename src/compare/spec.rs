@@ -3,12 +3,12 @@
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted};
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
 
 use super::stopping::Stopping;
 use crate::Error;
-use crate::command_line::{program, quoted};
 use crate::load::read_assumptions;
 use crate::mode::Mode;
 

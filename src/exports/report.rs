@@ -1,5 +1,114 @@
-//! The paths of release 0.1.0 in `hadr::report`.
+//! Formats finished results as text, JSON, CSV, HTML and SVG.
 
+// Items are listed by name, because the modules of `hadr_report` also serve the commands.
+pub use hadr_report::pretty;
+pub mod check {
+    pub mod json {
+        pub use hadr_report::check::json::{github, json, sarif};
+    }
+    pub mod text {
+        pub use hadr_report::check::text::{check, severity_id};
+    }
+}
+pub mod ci {
+    pub use hadr_report::ci::{TestResult, annotations, junit, sarif, summary};
+}
+pub mod compare {
+    pub mod json {
+        pub use hadr_report::compare::json::{document, manifest, summary};
+    }
+    pub mod overview {
+        pub use hadr_report::compare::overview::{
+            Flag, NO_OUTAGE, Overview, OverviewCell, flags, levels, not_applicable, overviews,
+        };
+    }
+    pub mod page {
+        pub use hadr_report::compare::page::{Language, Screened, Source, page};
+    }
+    pub mod runs_csv {
+        pub use hadr_report::compare::runs_csv::runs;
+    }
+    pub mod table {
+        pub use hadr_report::compare::table::{Entry, Row, Table, tables};
+    }
+    pub mod text {
+        pub use hadr_report::compare::text::compare;
+    }
+}
+pub mod format {
+    pub mod columns {
+        pub use hadr_report::format::columns::table;
+    }
+    pub mod decimal {
+        pub use hadr_report::format::decimal::{
+            brief, brief_signed, exact, maybe, moment, ratio, rounded, seconds, signed, thousandths,
+        };
+    }
+    pub mod paint {
+        pub use hadr_report::format::paint::{Ink, Paint, bar};
+    }
+}
+pub mod fuzz {
+    pub mod json {
+        pub use hadr_report::fuzz::json::{SavedFinding, campaign};
+    }
+    pub mod scores {
+        pub use hadr_report::fuzz::scores::{CampaignResult, Row, table};
+    }
+    pub mod text {
+        pub use hadr_report::fuzz::text::{campaign, coincidence, table, with_caveat};
+    }
+}
+pub mod plots {
+    pub use hadr_report::plots::{Plot, plots, sweep, validation, validation_stem};
+    pub mod space_time {
+        pub use hadr_report::plots::space_time::draw;
+    }
+}
+pub mod run {
+    pub mod json {
+        pub use hadr_report::run::json::{hex, run};
+    }
+    pub mod page {
+        pub use hadr_report::run::page::page;
+    }
+    pub mod text {
+        pub use hadr_report::run::text::{TextOptions, run};
+    }
+}
+pub mod shard {
+    pub use hadr_report::shard::{Shard, read, write};
+}
+pub mod sweep {
+    pub use hadr_report::sweep::{ranking, table, violations};
+}
+pub mod trace {
+    pub mod edn {
+        pub use hadr_report::trace::edn::history;
+    }
+    pub mod perfetto {
+        pub use hadr_report::trace::perfetto::trace;
+    }
+    pub mod shiviz {
+        pub use hadr_report::trace::shiviz::log;
+    }
+    pub mod text {
+        pub use hadr_report::trace::text::trace;
+    }
+}
+pub mod validate {
+    pub mod json {
+        pub use hadr_report::validate::json::table;
+    }
+    pub mod table {
+        pub use hadr_report::validate::table::{markdown, text};
+    }
+}
+pub mod years {
+    pub use hadr_report::years::{Repeat, json, text};
+}
+
+// The paths of release 0.1.0.
 #[doc(hidden)]
 pub use crate::report::check::json as check_json;
 #[doc(hidden)]

@@ -1,10 +1,12 @@
-//! The model interface and the models that `hadr::systems` exports.
+//! The built-in systems, and the types for registering your own.
 
 pub use hadr_core::model::*;
 #[doc(hidden)]
 pub use hadr_core::model::{
     BugSpec as PlantSpec, EventSpec as NoteSpec, SelectionRule as Who, TracepointSpec as MarkSpec,
 };
+pub use hadr_research::predictor;
+pub use hadr_systems::{ALL, IMPORTERS, check, check_families};
 pub mod dns {
     pub use hadr_routing::dns::keys;
     pub mod system {

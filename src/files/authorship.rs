@@ -8,9 +8,9 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use hadr_core::engine::digest::hash;
+use hadr_report::plan_stamp::{self, Syntax};
 use serde_json::Value;
 
-use super::plan_stamp::{self, Syntax};
 use super::{FILE_BYTES_MAX, scenario_stamp};
 
 const HEAD_BYTES: u64 = 65_536;
@@ -245,6 +245,6 @@ fn is_sarif(text: &str) -> bool {
 
 /// A trace as text or for ShiViz.
 fn is_event_log(text: &str) -> bool {
-    text.starts_with(crate::report::trace::shiviz::HEADER)
+    text.starts_with(hadr_report::trace::shiviz::HEADER)
         || starts_like(text.trim_start_matches(' '), "%.% *#%  * ← #")
 }

@@ -3,7 +3,6 @@
 pub(crate) mod authorship;
 pub(crate) mod destination;
 pub(crate) mod guard;
-pub(crate) mod plan_stamp;
 pub(crate) mod scenario_stamp;
 mod stale_outputs;
 

@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use hadr_report::plan;
+use hadr_report::plots::file_stem;
 use serde_json::Value;
 
 use super::authorship::Kind;
-use crate::report::plan;
-use crate::report::plots::file_stem;
 
 /// The files in `folder` that belong to the result that `files` replaces, and are not among them.
 pub(super) fn find(folder: &Path, files: &[(String, Vec<u8>)]) -> Vec<(PathBuf, Kind)> {

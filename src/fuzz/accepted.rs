@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use hadr_campaign::fuzz::cause::{Cause, CauseGroup};
+use hadr_campaign::fuzz::cause::Cause;
+use hadr_campaign::internal::{Accepted, Share};
 use hadr_oracle::PROPERTIES;
 use hadr_runner::internal::Mechanism;
-use hadr_scenario::{FileReader, serialize};
+use hadr_scenario::FileReader;
+use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::known_bugs;
-use super::share::Share;
 use crate::Error;
 use crate::files::{Disk, write_extended};
 
@@ -44,36 +44,6 @@ struct Entry {
     #[serde(default)]
     scenarios: Vec<String>,
     reason: Spanned<String>,
-}
-
-/// A known failure that does not fail a campaign.
-#[derive(Clone, Debug)]
-pub(crate) struct Accepted {
-    pub(crate) cause: Cause,
-    pub(crate) reason: String,
-    pub(crate) file: String,
-    pub(crate) line: usize,
-    /// More runs with this cause show a regression.
-    pub(crate) max_share: Option<Share>,
-}
-
-impl Accepted {
-    /// Whether it states a limit of what designs promise, and so comes from no file.
-    pub(crate) const fn is_promise(&self) -> bool {
-        self.line == 0
-    }
-}
-
-/// The failures that no design promises to avoid. They apply with or without a file, after it.
-///
-/// Replication tolerates the loss of a copy only while another is in sync. A failure that one fault
-/// causes is never among these.
-pub(crate) fn beyond_promises() -> Vec<Accepted> {
-    let mut cause = Cause::default();
-    (cause.property, cause.min_faults) = (Cause::ANY_PROPERTY.to_string(), 2);
-    cause.mechanisms.insert(Mechanism::LAST_COPY_LOST.name().to_string());
-    let reason = "Earlier faults left one in-sync copy, and that copy was then destroyed.".into();
-    vec![Accepted { cause, reason, file: String::new(), line: 0, max_share: Some(Share::of(5)) }]
 }
 
 fn text_of(file: &str) -> Result<String, Error> {
@@ -199,36 +169,6 @@ impl Entry {
         (cause.upstream_bug, cause.injected_bugs) = (self.upstream_bug, self.injected_bugs.clone());
         Ok((cause, max_share.transpose()?))
     }
-}
-
-/// The entry that accepts the cause of `group`, which occurred in a campaign of `runs` runs. It
-/// falls back on the symptom if hadr knows no bug or mechanism for it.
-pub(crate) fn entry(group: &CauseGroup, runs: u64, reason: &str) -> String {
-    let (cause, mut fields) = (&group.cause, Vec::new());
-    let list = |names: &BTreeSet<String>| {
-        format!("[{}]", Vec::from_iter(names.iter().map(|it| serialize::text(it))).join(", "))
-    };
-    if let Some(bug) = &cause.bug {
-        fields.push(("bug", serialize::text(bug)));
-    } else if let Some(mechanism) = cause.mechanisms.first().filter(|_| 0 < cause.min_faults) {
-        fields.push(("mechanism", serialize::text(mechanism)));
-        fields.push(("min_faults", cause.min_faults.to_string()));
-    } else {
-        fields.push(("property", serialize::text(&cause.property)));
-        let optional = [
-            (!cause.symptom.is_empty(), "symptom", serialize::text(&cause.symptom)),
-            (!cause.main_needs().is_empty(), "needs", list(&cause.main_needs())),
-            (!cause.injected_bugs.is_empty(), "injected_bugs", list(&cause.injected_bugs)),
-            (cause.upstream_bug, "upstream_bug", true.to_string()),
-        ];
-        fields.extend(optional.into_iter().filter(|it| it.0).map(|(_, key, value)| (key, value)));
-    }
-    if cause.injected_bugs.is_empty() {
-        fields.push(("max_share", format!("\"{}\"", Share::with_margin(group.runs, runs))));
-    }
-    fields.push(("reason", toml::Value::from(reason).to_string()));
-    let lines = fields.iter().map(|(key, value)| format!("{key} = {value}\n"));
-    format!("[[accepted]]\n{}", String::from_iter(lines))
 }
 
 /// Appends entries to a file, keeping its text. Creates the file if it does not exist.

@@ -12,6 +12,7 @@ use hadr_campaign::fuzz::cause::{CauseGroup, Causes};
 use hadr_campaign::fuzz::neighbours::NeighbourReport;
 use hadr_campaign::fuzz::triage::Triage;
 use hadr_campaign::fuzz::{AbortedRun, Depth, FailingRun, FuzzReport, Search};
+use hadr_campaign::internal::{Accepted, beyond_promises, exceeded};
 use hadr_campaign::pool::{Panicked, Pool};
 use hadr_campaign::shrink::Case;
 use hadr_core::engine::time::SimDuration;
@@ -19,18 +20,19 @@ use hadr_core::model::Registry;
 use hadr_faults::draw::{Rare, final_supervision};
 use hadr_faults::{Fault, Kind};
 use hadr_oracle::sometimes::HEALED;
+use hadr_report::fuzz::causes::Acceptance;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::internal::DataDamage;
 use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
+use hadr_systems::known_bugs;
+use hadr_systems::simplifications::scripts;
 
-use super::accepted::{self, Accepted};
 use super::runbook::{has_untested_step, is_in_every_run};
-use super::{external, known_bugs};
+use super::{accepted, external};
 use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
-use crate::simplifications::scripts;
 
 /// The arguments of [`Design::open`], which become the fields of the same names.
 pub(crate) struct DesignSpec<'a> {
@@ -146,7 +148,7 @@ impl Design {
             registry: Arc::new(registry),
             reproduce: spec.reproduce,
             folder: spec.folder.to_path_buf(),
-            accepted: accepted::beyond_promises(),
+            accepted: beyond_promises(),
             events_max: None,
         };
         design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
@@ -172,14 +174,20 @@ impl Design {
         Ok(())
     }
 
+    /// The accepted findings, and how often each occurred.
+    pub(crate) fn acceptance<'a>(&'a self, searched: &'a Searched) -> Acceptance<'a> {
+        Acceptance {
+            accepted: &self.accepted,
+            causes: &searched.causes,
+            runs: searched.report.runs,
+            file: &self.file,
+            reproduce: &self.reproduce,
+        }
+    }
+
     /// The indices of the accepted findings that occurred significantly more often than they may.
     pub(crate) fn exceeded(&self, searched: &Searched) -> Vec<usize> {
-        let is_exceeded = |index: &usize| {
-            let (count, share) =
-                (searched.causes.accepted_runs(*index), self.accepted[*index].max_share);
-            share.is_some_and(|share| share.is_exceeded_by(count, searched.report.runs))
-        };
-        (0..self.accepted.len()).filter(is_exceeded).collect()
+        exceeded(&self.accepted, &searched.causes, searched.report.runs)
     }
 
     /// The first run of each cause that is not accepted, or that has exceeded its share.

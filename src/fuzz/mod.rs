@@ -17,9 +17,7 @@
 pub(crate) mod accepted;
 pub(crate) mod design;
 mod external;
-pub(crate) mod known_bugs;
 pub(crate) mod runbook;
-pub(crate) mod share;
 mod single_servers;
 pub(crate) mod store;
 

@@ -14,6 +14,10 @@ use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimTime;
 use hadr_faults::Fault;
 use hadr_oracle::Violation;
+use hadr_report::command_line::replay_command;
+use hadr_report::fuzz::text::with_caveat;
+use hadr_report::run::json::hex;
+use hadr_report::versions::model_versions;
 pub(crate) use hadr_runner::internal::COMPLETION as COMPLETION_PROPERTY;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Finding;
@@ -22,13 +26,9 @@ use hadr_scenario::serialize;
 use hadr_scenario::syntax::overlay::redacted_overlay;
 
 use super::design::Design;
-use crate::command_line::replay_command;
 use crate::files::{Disk, write_file};
-use crate::report::fuzz::text::with_caveat;
-use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stderr::print_stderr;
-use crate::versions::model_versions;
 use crate::{Error, builtin};
 
 /// The subdirectory for runs aborted at the event limit.

@@ -1,5 +1,6 @@
 //! Reads an estate, and the prices and configuration that it names.
 
+use hadr_assess::cluster_settings;
 use hadr_check::Design;
 use hadr_core::model::Registry;
 use hadr_plan::estate::{Configuration, Estate, EstateFile, Reference};
@@ -7,10 +8,10 @@ use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text, resolve_path};
 
+use crate::Error;
+use crate::cluster_input::{ClusterInput, inspect};
 use crate::compare::spec::load_prices;
 use crate::files::Disk;
-use crate::inspection::{ClusterInput, inspect};
-use crate::{Error, cluster_settings};
 
 const EXAMPLE: &str = include_str!("retailer.toml");
 /// The name of the bundled example in messages.

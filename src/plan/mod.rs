@@ -13,15 +13,15 @@ use hadr_campaign::assessment::{Confidence, Targets};
 use hadr_core::model::Registry;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::{Environment, PlanError, Sampling};
+use hadr_report::command_line::{program, quoted};
+use hadr_report::compare::page::Language;
+use hadr_report::plan::Report;
 use hadr_runner::run_cache::RunCache;
 
 use self::inputs::{EXAMPLE_NAME, read_estate};
 use crate::cache::DiskCache;
-use crate::command_line::{program, quoted};
 use crate::error::{Error, catch_panic};
 use crate::files::Disk;
-use crate::report::compare::page::Language;
-use crate::report::plan::Report;
 
 /// More runs of one design under one disaster would not fit in memory.
 pub(crate) const RUNS_MAX: u64 = 100_000;

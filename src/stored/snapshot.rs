@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use hadr_report::command_line::flag_values;
 use hadr_scenario::Vocabulary;
 use hadr_scenario::internal::{FirstMeaning, first_meaning_name};
 use hadr_scenario::redact::Redactor;
@@ -17,7 +18,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::first_release;
-use crate::command_line::flag_values;
 use crate::files::Disk;
 use crate::load::ASSUMPTIONS_BYTES_MAX;
 use crate::{Error, builtin};

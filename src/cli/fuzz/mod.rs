@@ -18,6 +18,8 @@ use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_faults::draw::Rare;
+use hadr_report::command_line::{program, quoted, replay_command};
+use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
@@ -29,11 +31,9 @@ use super::common::{OutputArgs, SetArgs, print_stderr};
 use super::deadline::Deadline;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
-use crate::command_line::{program, quoted, replay_command};
 use crate::fuzz::accepted;
 use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions, Searched};
 use crate::fuzz::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
-use crate::report::hypothetical::Hypothetical;
 
 /// Search for fault schedules that violate a safety or liveness property
 ///
@@ -348,7 +348,10 @@ impl FuzzArgs {
         let (Some(file), Some(reason)) = (&self.accepted, &self.accept) else { return Ok(()) };
         // A second entry would not raise the share of the first.
         let new = Vec::from_iter(findings.iter().filter(|(_, group)| group.accepted.is_none()));
-        accepted::append(file, new.iter().map(|(_, group)| accepted::entry(group, runs, reason)))?;
+        accepted::append(
+            file,
+            new.iter().map(|(_, group)| hadr_report::fuzz::causes::entry(group, runs, reason)),
+        )?;
         if !new.is_empty() {
             print_stderr(&format!("{file}: accepted findings added: {}", new.len()));
         }
@@ -406,7 +409,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             "note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them",
         );
     }
-    for warning in crate::simplifications::scripts::fuzzing_warnings(&design.read(&[])?) {
+    for warning in hadr_systems::simplifications::scripts::fuzzing_warnings(&design.read(&[])?) {
         print_stderr(&format!("warning: {warning}"));
     }
     if let Some(warning) = design.alternating_writers(args.seed)? {

@@ -2,23 +2,22 @@
 
 use hadr_campaign::fuzz::cause::CauseGroup;
 use hadr_campaign::fuzz::{FailingRun, FuzzReport};
+use hadr_campaign::internal::Accepted;
 use hadr_core::engine::digest::hash;
 use hadr_faults::Kind;
+use hadr_report::ci::TestResult;
+use hadr_report::command_line::replay_command;
+use hadr_report::format::paint::Ink;
+use hadr_report::fuzz::causes;
+use hadr_report::hypothetical::Hypothetical;
+use hadr_report::run::text::plural;
 use hadr_scenario::Scenario;
 
 use super::FuzzArgs;
 use crate::cli::common::{Format, OutputArgs, print_stderr};
 use crate::cli::{Failure, Outcome, locations};
-use crate::command_line::replay_command;
-use crate::fuzz::accepted::Accepted;
 use crate::fuzz::design::{Design, Searched};
 use crate::fuzz::store::Stored;
-use crate::report;
-use crate::report::ci::TestResult;
-use crate::report::format::paint::Ink;
-use crate::report::fuzz::causes;
-use crate::report::hypothetical::Hypothetical;
-use crate::report::run::text::plural;
 
 /// Printed for a finding that patching removes, if no single known bug explains it.
 const UNNAMED_BUG_NOTE: &str = "  The violation disappears when all known upstream bugs are \
@@ -40,7 +39,7 @@ impl Results<'_> {
     pub(super) fn print(&self, output: &OutputArgs) {
         match output.format {
             Format::Text => self.print_text(output),
-            Format::Json => output.print(&report::pretty(&self.json())),
+            Format::Json => output.print(&hadr_report::pretty(&self.json())),
         }
     }
 
@@ -50,11 +49,11 @@ impl Results<'_> {
             self.print_finding(stored, (found, group), output);
         });
         let mut page = match self.findings.is_empty() {
-            true => report::fuzz::text::statistics(&searched.report, paint),
-            false => report::fuzz::text::without_tables(&searched.report, paint),
+            true => hadr_report::fuzz::text::statistics(&searched.report, paint),
+            false => hadr_report::fuzz::text::without_tables(&searched.report, paint),
         };
-        page += &report::fuzz::runbook::text(&design.step_coverage(&searched.report));
-        page += &causes::accepted_text(design, searched);
+        page += &hadr_report::fuzz::runbook::text(&design.step_coverage(&searched.report));
+        page += &causes::accepted_text(&design.acceptance(searched));
         page += &match self.failures() {
             0 => {
                 let doubt = self.inconclusive.map_or("", |_| ", but the campaign is inconclusive");
@@ -80,13 +79,13 @@ impl Results<'_> {
             output.print(UNNAMED_BUG_NOTE);
         }
         if let Some(both) = coincidence {
-            output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
+            output.print(&format!("  {}", hadr_report::fuzz::text::coincidence(both)));
         }
         let (faults, trials) = (plural(shrunk.case.plan.len() as u64, "fault"), shrunk.trials);
         output.print(&format!("{}: minimized to {faults} in {trials} attempts", path.display()));
         output.print(&format!("Replay with: {}\n", replay_command(path)));
-        let options = report::run::text::TextOptions { paint, details: false };
-        output.print(&report::run::text::run(record, options));
+        let options = hadr_report::run::text::TextOptions { paint, details: false };
+        output.print(&hadr_report::run::text::run(record, options));
         if group.accepted.is_none() {
             output.print(&causes::cause_text(group, self.searched.report.runs));
         }
@@ -108,25 +107,26 @@ impl Results<'_> {
     }
 
     fn json(&self) -> serde_json::Value {
-        let saved =
-            Vec::from_iter(self.stored.iter().map(|stored| report::fuzz::json::SavedFinding {
+        let saved = Vec::from_iter(self.stored.iter().map(|stored| {
+            hadr_report::fuzz::json::SavedFinding {
                 file: stored.path.display().to_string(),
                 claim: &stored.message,
                 faults: stored.shrunk.case.plan.len(),
                 is_coincidence: stored.coincidence.is_some(),
-            }));
+            }
+        }));
         let found = self.findings.iter().map(|(found, _)| found.clone()).collect();
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
-        let mut json = report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
-        causes::extend_json(&mut json, self.design, &self.searched, &self.findings);
-        report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
+        let mut json = hadr_report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
+        causes::extend_json(&mut json, &self.design.acceptance(&self.searched), &self.findings);
+        hadr_report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
         self.hypothetical.label_json(json)
     }
 
     /// Writes the CI reports. `saved` is the outcome of writing the campaign's other files.
     pub(super) fn conclude(&self, args: &FuzzArgs, saved: Outcome) -> Outcome {
         let Results { design, searched, inconclusive, .. } = self;
-        let accepted = causes::accepted_results(design, searched);
+        let accepted = causes::accepted_results(&design.acceptance(searched));
         if 0 < self.failures() {
             let scenario = design.read(&[])?;
             let mut results: Vec<TestResult> = Vec::new();
@@ -156,7 +156,7 @@ impl Results<'_> {
             print_stderr(&format!("inconclusive: {claim}"));
         }
         let (reproduce, fingerprint) =
-            (name.clone(), report::run::json::hex(hash(file.as_bytes())));
+            (name.clone(), hadr_report::run::json::hex(hash(file.as_bytes())));
         let ci_result =
             TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
         let results = [vec![TestResult { reproduce, fingerprint, ..ci_result }], accepted];
@@ -182,8 +182,8 @@ fn ci_result(
         file,
         line,
         property: Some(found.violation.property.to_string()),
-        claim: report::fuzz::text::with_caveat(&stored.message, stored.coincidence),
+        claim: hadr_report::fuzz::text::with_caveat(&stored.message, stored.coincidence),
         reproduce: replay_command(&stored.path),
-        fingerprint: report::run::json::hex(stored.record.history_digest),
+        fingerprint: hadr_report::run::json::hex(stored.record.history_digest),
     }
 }

@@ -9,6 +9,9 @@ use std::sync::atomic::Ordering;
 
 use hadr_campaign::fuzz::VERSION;
 use hadr_campaign::pool::Pool;
+use hadr_report::fuzz::scores::{CampaignResult, Row, table};
+use hadr_report::fuzz::text::coincidence;
+use hadr_report::versions::model_versions;
 use hadr_scenario::FileReader;
 use serde_json::{Value, json};
 
@@ -16,9 +19,6 @@ use super::super::Failure;
 use super::super::common::print_stderr;
 use crate::files::{Disk, write_file};
 use crate::fuzz::design::{Design, SearchOptions};
-use crate::report::fuzz::scores::{CampaignResult, Row, table};
-use crate::report::fuzz::text::coincidence;
-use crate::versions::model_versions;
 
 /// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
 /// (any, if empty).
@@ -64,7 +64,7 @@ pub(super) fn score(
                 print_stderr(&format!("{}, base seed {base_seed}: {result}", bug.name));
                 cache.insert(key.clone(), result);
                 let all: Value = cache.clone().into_iter().collect();
-                write_file(&file, crate::report::pretty(&all))?;
+                write_file(&file, hadr_report::pretty(&all))?;
             }
             campaigns.entry(bug.name).or_default().push(CampaignResult::from(&cache[&key]));
         }

@@ -7,18 +7,17 @@ use hadr_campaign::fuzz::FuzzReport;
 use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_report::ci::TestResult;
+use hadr_report::command_line::{flag_values, unquoted};
+use hadr_report::run::json::hex;
+use hadr_report::run::text::plural;
 use hadr_scenario::syntax::plain_text::printable;
 use serde_json::{Value, json};
 
 use crate::cli::common::{Format, print_stderr};
 use crate::cli::fuzz::FuzzArgs;
 use crate::cli::{Failure, Outcome};
-use crate::command_line::{flag_values, unquoted};
 use crate::fuzz::design::{Design, DesignSpec};
-use crate::report;
-use crate::report::ci::TestResult;
-use crate::report::run::json::hex;
-use crate::report::run::text::plural;
 
 pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcome {
     let reproduce = args.reproduce();
@@ -59,12 +58,12 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
     args.output.print(&match args.output.format {
         Format::Text => {
             let FuzzReport { runs, events, given_up, .. } = total;
-            let table = report::fuzz::text::table(&total);
+            let table = hadr_report::fuzz::text::table(&total);
             let aborted = format!("{given_up} aborted at the event limit");
             format!("{runs} runs ({aborted}), {events} events\n\n{table}\n{claims}")
         }
         Format::Json => {
-            let mut json = report::fuzz::json::campaign(&total, &[], inconclusive);
+            let mut json = hadr_report::fuzz::json::campaign(&total, &[], inconclusive);
             let findings = total.violating.iter().zip(&results).map(|((property, runs), of)| {
                 json!({
                     "property": property, "violating_runs": runs, "claim": of.claim,
@@ -72,7 +71,7 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
                 })
             });
             json["findings"] = findings.collect();
-            report::pretty(&args.parts.labelled(json))
+            hadr_report::pretty(&args.parts.labelled(json))
         }
     });
     if status != 0 && args.output.style.quiet {

@@ -9,6 +9,9 @@ use std::path::PathBuf;
 use clap::{Args, Parser};
 use hadr_campaign::fuzz::VERSION;
 use hadr_core::model::Registry;
+use hadr_report::command_line::{program, quoted, unquoted};
+use hadr_report::shard::{Shard, read};
+use hadr_report::versions::Versions;
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::{FileReader, Vocabulary};
 use serde_json::{Value, json};
@@ -18,12 +21,9 @@ use super::common::{Format, OutputArgs, print_stderr};
 use super::compare::FolderArgs;
 use super::{Cli, Command, Failure, Outcome, dispatch, outputs};
 use crate::checkpoint::input_hash;
-use crate::command_line::{program, quoted, unquoted};
 use crate::files::Disk;
 use crate::mode::Mode;
-use crate::report::shard::{Shard, read};
 use crate::stored::snapshot::Snapshot;
-use crate::versions::Versions;
 
 /// The maximum number of missing shards listed in an error.
 const MISSING_LISTED_MAX: usize = 20;

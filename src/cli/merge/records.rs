@@ -9,6 +9,11 @@ use std::path::Path;
 use hadr_campaign::compare::{Cell, Comparison, Plan};
 use hadr_campaign::summary::summarize;
 use hadr_campaign::sweep::Axis;
+use hadr_report::ci::TestResult;
+use hadr_report::compare::json::with_modes;
+use hadr_report::compare::runs_csv::{Labels, labelled_runs};
+use hadr_report::run::text::TextOptions;
+use hadr_report::sweep::parameters::Parameters;
 use hadr_runner::Record;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::syntax::plain_text::printable;
@@ -19,13 +24,7 @@ use crate::cli::sweep::SweepArgs;
 use crate::cli::{Failure, Outcome};
 use crate::files::write_files;
 use crate::mode::Mode;
-use crate::report;
-use crate::report::ci::TestResult;
-use crate::report::compare::json::with_modes;
-use crate::report::compare::runs_csv::{Labels, labelled_runs};
-use crate::report::run::text::TextOptions;
 use crate::stored::snapshot::Snapshot;
-use crate::sweep::Parameters;
 
 const INCONCLUSIVE: &str = "inconclusive: the scenario files have changed or are missing, so \
     objectives were not evaluated; restore them for the full report";
@@ -35,8 +34,9 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
     let comparison = comparison(cell_names(args, &runs[0]), args.seed, runs)?;
     let summary = summarize(&comparison);
     let modes = modes(&comparison);
-    let json = with_modes(report::compare::json::summary(&summary), Mode::Exact, &modes);
-    let json = report::pretty(&args.parts.labelled(json));
+    let json =
+        with_modes(hadr_report::compare::json::summary(&summary), &Mode::Exact.name(), &modes);
+    let json = hadr_report::pretty(&args.parts.labelled(json));
     let labels = Labels { release: args.parts.release(), modes: &modes, ..Labels::default() };
     let files = [("summary.json", json.clone()), ("runs.csv", labelled_runs(&comparison, &labels))];
     write_files(&args.folder.out, &files.map(|(name, text)| (name.into(), text.into_bytes())))?;
@@ -44,7 +44,7 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
     let options = TextOptions { paint: args.output.paint(), details: true };
     args.output.print(&match args.output.format {
         Format::Text => {
-            report::compare::text::compare((&summary, &[]), options, digest, &reproduce)
+            hadr_report::compare::text::compare((&summary, &[]), options, digest, &reproduce)
         }
         Format::Json => json,
     });
@@ -80,14 +80,18 @@ pub(super) fn sweep(args: &SweepArgs) -> Outcome {
     );
     write_files(&args.out, &[("runs.csv".to_string(), csv.into_bytes())])?;
     let names = Vec::from_iter(axes.iter().map(Axis::name));
-    args.output.print(&report::sweep::table(&summarize(&comparison), &names, args.output.paint()));
+    args.output.print(&hadr_report::sweep::table(
+        &summarize(&comparison),
+        &names,
+        args.output.paint(),
+    ));
     print_stderr(INCONCLUSIVE);
     Err(Failure::Status(3))
 }
 
 /// Release 0.1.0 had no sparse mode.
-fn modes(comparison: &Comparison) -> Vec<Option<Mode>> {
-    vec![Some(Mode::Exact); comparison.plan.cells.len()]
+fn modes(comparison: &Comparison) -> Vec<Option<String>> {
+    vec![Some(Mode::Exact.name()); comparison.plan.cells.len()]
 }
 
 /// The design and disaster of each record of a replication. A record names only its design, so the

@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 
 use hadr_core::model::Registry;
+use hadr_report::run::json::hex;
+use hadr_report::versions::Versions;
 use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::resolve::resolve;
 use serde_json::Value;
 
 use crate::files::Disk;
-use crate::report::run::json::hex;
 use crate::stderr::print_stderr;
 use crate::stored::snapshot::Snapshot;
-use crate::versions::Versions;
 
 /// The most files, scenarios or fields to list.
 const LISTED_MAX: usize = 5;

@@ -14,6 +14,9 @@ use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
 use hadr_oracle::Gap;
+use hadr_report::compare::runs_csv::{Labels, labelled_runs};
+use hadr_report::sweep::results::SweepResults;
+use hadr_report::versions::model_versions;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::Record;
 use hadr_scenario::{Scenario, Vocabulary};
@@ -28,11 +31,7 @@ use crate::checkpoint::{Checkpoint, input_hash};
 use crate::compare::replicate::RUNS_MAX;
 use crate::files::write_files;
 use crate::mode::Mode;
-use crate::report;
-use crate::report::compare::runs_csv::{Labels, labelled_runs};
-use crate::report::sweep::results::SweepResults;
 use crate::sweep::{SweepGrid, SweepSpec};
-use crate::versions::model_versions;
 
 /// The files of a sweep, besides its plots.
 pub(super) const FILES: [&str; 4] = ["runs.csv", "summary.csv", "summary.json", "manifest.json"];
@@ -162,25 +161,27 @@ impl SweepArgs {
 
     /// Writes the output directory and prints the results.
     fn report(&self, grid: &SweepGrid, comparison: &Comparison, registry: &Registry) -> Outcome {
-        let reproduce = self.spec().reproduce();
-        let results = SweepResults::of(&self.spec(), grid, comparison, registry);
+        let (axes, reproduce) = (self.spec().shown_axes(), self.spec().reproduce());
+        let results =
+            SweepResults::of(axes, reproduce.clone(), &grid.scenarios, comparison, registry);
         let labels = Labels {
             release: self.parts.release(),
             hypothetical: Some(&results.hypothetical),
             parameters: Some(&results.parameters),
-            modes: &Vec::from_iter(grid.scenarios.iter().map(Mode::of).map(Some)),
+            modes: &Vec::from_iter(grid.scenarios.iter().map(|one| Some(Mode::of(one).name()))),
             commands: &grid.commands,
             detection_delays: &Vec::from_iter(grid.scenarios.iter().map(detection_delay)),
         };
-        let json = report::pretty(&self.parts.labelled(report::sweep::json::document(&results)));
+        let json =
+            hadr_report::pretty(&self.parts.labelled(hadr_report::sweep::json::document(&results)));
         let mut manifest =
-            report::compare::json::manifest(comparison, &model_versions(registry), &reproduce);
+            hadr_report::compare::json::manifest(comparison, &model_versions(registry), &reproduce);
         manifest["mode"] = json!(Mode::Exact);
         let contents = [
             labelled_runs(comparison, &labels),
-            report::sweep::summary_csv::table(&results),
+            hadr_report::sweep::summary_csv::table(&results),
             json.clone(),
-            report::pretty(&self.parts.self_contained(manifest)),
+            hadr_report::pretty(&self.parts.self_contained(manifest)),
         ];
         let files = FILES.map(str::to_string).into_iter().zip(contents).chain(results.plots());
         let files = Vec::from_iter(files.map(|(name, text)| (name, text.into_bytes())));

@@ -4,6 +4,7 @@ use hadr_campaign::screen::{rankings, trajectory};
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
+use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 
@@ -12,8 +13,6 @@ use crate::checkpoint::Checkpoint;
 use crate::cli::campaign::was_interrupted;
 use crate::cli::common::Format;
 use crate::cli::{Failure, Outcome, screening};
-use crate::report;
-use crate::report::hypothetical::Hypothetical;
 use crate::sweep::SweepSpec;
 
 pub(super) fn run(args: &SweepArgs, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
@@ -43,10 +42,10 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry, vocabulary: &Vocabulary
     spec.plan(&steps, vocabulary).check_prefix(&trajectories).map_err(Failure::BadInput)?;
 
     for ranking in rankings(&parameters, &trajectories) {
-        output.print(&report::sweep::ranking(&ranking, paint));
+        output.print(&hadr_report::sweep::ranking(&ranking, paint));
     }
     let runs = trajectories.iter().flatten();
-    let violations = report::sweep::violations("all combinations", runs.clone(), paint);
+    let violations = hadr_report::sweep::violations("all combinations", runs.clone(), paint);
     warning.iter().chain(&violations).for_each(|line| output.print(line));
     output.print(&format!("reproduce: {}", spec.reproduce()));
     args.parts.clear_checkpoint();

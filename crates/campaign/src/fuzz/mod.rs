@@ -7,6 +7,7 @@
 //! The design draws on AFL, the branching of Antithesis and moonpool, and FoundationDB's simulation
 //! campaigns.
 
+pub(crate) mod accepted;
 pub mod batch;
 pub mod cause;
 mod corpus;
@@ -14,6 +15,7 @@ mod fault_class;
 pub mod neighbours;
 mod procedure;
 pub(crate) mod runbook;
+pub(crate) mod share;
 mod sweep;
 mod symptom;
 mod tracepoint_corpus;

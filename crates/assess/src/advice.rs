@@ -1,0 +1,324 @@
+//! Searches for the smallest change that meets the targets or helps most.
+//!
+//! Timeouts mask each other, so that one alone often gains nothing. The search therefore applies
+//! every candidate and then removes those that are not needed (backward elimination). Every
+//! figure comes from a copy of the files into which the changes were pasted.
+
+use std::ops::Range;
+
+use hadr_campaign::assessment::Targets;
+use hadr_campaign::recovery::{FigureKind, Seconds};
+use hadr_check::{CheckReport, Severity};
+
+use super::changes::{Change, candidates, without_overridden};
+use super::cluster::Cluster;
+use super::failures::StandardFailure;
+use super::fixes::with_follow_ups;
+use super::fragments::{Fragment, fragments};
+use super::outcome::Outcome;
+use super::pauses::{self, PauseCost};
+use super::revision::Revision;
+use super::rollout::Rollout;
+use super::simulator::Simulator;
+use super::trades::{by_effect, new_cost, new_harm, new_risk};
+use crate::Error;
+
+const SEARCH_RUNS: u64 = 4;
+const INVALID: &str = "the changed files could not be imported";
+
+#[derive(Default)]
+pub struct Advice {
+    pub changes: Vec<Change>,
+    pub fragments: Vec<Fragment>,
+    pub rollout: Rollout,
+    /// By failure, on seeds that the search did not use. Empty without changes.
+    pub after: Vec<Outcome>,
+    pub search_seeds: Range<u64>,
+    pub pauses: Vec<PauseCost>,
+    /// The new risks and split brain that the changes accept for a target.
+    pub trades: Vec<String>,
+    /// What else the changes make worse.
+    pub side_effects: Vec<String>,
+    /// The rules of the critical findings that remain after the changes.
+    pub unfixed: Vec<&'static str>,
+    /// The changes that were left out, because of what they make less safe.
+    pub withheld: Vec<(Change, String)>,
+    /// Why the result of the search is not suggested.
+    pub rejected: Option<&'static str>,
+}
+
+/// The unconfirmed result of the search.
+#[derive(Default)]
+struct Found {
+    changes: Vec<Change>,
+    /// The changes before any was removed.
+    all: Vec<Change>,
+    /// The failures that met the targets with all of those, or without any.
+    attainable: Vec<usize>,
+}
+
+pub(crate) struct Search<'a> {
+    pub(crate) cluster: &'a Cluster<'a>,
+    pub(crate) simulator: &'a Simulator<'a>,
+    pub(crate) failures: &'a [&'a StandardFailure],
+    pub(crate) targets: Targets,
+}
+
+impl Search<'_> {
+    pub(crate) fn advise(&self, risks: &CheckReport, before: &[Outcome]) -> Result<Advice, Error> {
+        let open = Vec::from_iter((0..before.len()).filter(|at| self.is_open(&before[*at])));
+        let mut advice = Advice { search_seeds: self.seeds(), ..Advice::default() };
+        let [usual, tight] =
+            [false, open.iter().any(|at| self.targets.rto(before[*at].class).is_some())].map(
+                |may_be_tight| {
+                    let mut changes = candidates(&self.cluster.design(), risks, may_be_tight);
+                    changes.retain(|change| {
+                        change.fixes.is_some()
+                            || open.iter().any(|at| concerns(change, &before[*at]))
+                    });
+                    advice.withheld.clear();
+                    self.pasteable(changes, &mut advice.withheld)
+                },
+            );
+        let found = self.eliminate([usual, tight], &open, before)?;
+        let revision = self.confirm(found, before, &mut advice)?;
+
+        let remaining = revision.as_ref().map_or(risks, |revision| &revision.inspection.report);
+        let critical = remaining.findings.iter().filter(|it| it.rule.severity == Severity::Lethal);
+        advice.unfixed = critical.map(|finding| finding.rule.id).collect();
+        let Some(revision) = revision else { return Ok(advice) };
+
+        let outcomes = [before, &advice.after];
+        advice.trades = by_effect(self.failures, outcomes, new_harm);
+        advice.trades.extend(revision.added_risks(risks).into_iter().map(new_risk));
+        advice.side_effects =
+            by_effect(self.failures, outcomes, |old, new| new_cost(old, new, &self.targets));
+        advice.pauses =
+            pauses::costs(self.cluster, &advice.changes, &revision.scenario, self.simulator)?;
+        // A change may add daemons, such as ZKFCs.
+        let changed = Cluster::new(&revision.inspection, &self.simulator.registry)?;
+        advice.rollout = Rollout::of(&changed.design(), &advice.changes);
+        let import = self.cluster.inspection.source.import.as_ref();
+        advice.fragments = fragments(&advice.changes, &advice.rollout, &advice.trades, import);
+        Ok(advice)
+    }
+
+    /// Pastes the candidates one after another, and keeps those that pass the checks.
+    fn pasteable(
+        &self,
+        candidates: Vec<Change>,
+        withheld: &mut Vec<(Change, String)>,
+    ) -> Vec<Change> {
+        let original = &self.cluster.inspection.report;
+        let (mut kept, mut report) = (Vec::new(), original.clone());
+        for change in candidates {
+            let change = self.completed(&kept, &report, &change).unwrap_or(change);
+            let trial = [&kept[..], std::slice::from_ref(&change)].concat();
+            let Some(revision) = Revision::of(self.cluster, &trial) else { continue };
+            let count = |report: &CheckReport, rule| {
+                report.findings.iter().filter(|finding| finding.rule.id == rule).count()
+            };
+            let changed = &revision.inspection.report;
+            if change.fixes.is_some_and(|rule| count(&report, rule) <= count(changed, rule)) {
+                continue;
+            }
+            let is_known = |id| count(original, id) != 0;
+            let mut added = revision.added_risks(&report).into_iter();
+            let refused = added.find(|rule| {
+                let is_minor = rule.severity != Severity::Lethal || change.fixes.is_some();
+                !(is_known(rule.id) || is_minor && self.targets.are_set())
+            });
+            match refused {
+                Some(rule) => withheld.push((change, new_risk(rule))),
+                None => (kept, report) = (trial, revision.inspection.report),
+            }
+        }
+        kept
+    }
+
+    /// A fix together with the settings that it needs in order to add no finding to `report`.
+    fn completed(&self, kept: &[Change], report: &CheckReport, fix: &Change) -> Option<Change> {
+        let trial = [kept, std::slice::from_ref(fix)].concat();
+        let revision = fix.role.is_none().then(|| Revision::of(self.cluster, &trial))??;
+        let added = revision.added_risks(report);
+        let findings = revision.inspection.report.findings.iter();
+        let changed = Cluster::new(&revision.inspection, self.cluster.registry).ok()?;
+        let caused = findings.filter(|finding| added.contains(&finding.rule));
+        Some(with_follow_ups(fix.clone(), &changed.design(), caused))
+    }
+
+    /// Measures the pasted changes on the reported seeds, and removes changes until they hold.
+    fn confirm(
+        &self,
+        Found { mut changes, mut all, attainable }: Found,
+        before: &[Outcome],
+        advice: &mut Advice,
+    ) -> Result<Option<Revision>, Error> {
+        let misses = |outcomes: &[Outcome]| {
+            attainable.iter().any(|at| outcomes[*at].meets(&self.targets) == Some(false))
+        };
+        if changes.is_empty() && misses(before) {
+            changes = std::mem::take(&mut all);
+        }
+        while !changes.is_empty() {
+            let (count, unreduced) = (changes.len(), std::mem::take(&mut all));
+            let Some(revision) = Revision::of(self.cluster, &changes) else {
+                advice.rejected = Some(INVALID);
+                changes.pop();
+                continue;
+            };
+            let (design, seeds) = (&revision.scenario, self.simulator.seeds.clone());
+            let after = self.simulator.measure("confirming", design, self.failures, seeds)?;
+            // The search removed too much if its few seeds were lucky.
+            if misses(&after) && count < unreduced.len() {
+                changes = unreduced;
+                continue;
+            }
+
+            let is_tuned = changes.iter().any(|change| change.fixes.is_none());
+            let has_gain = before.iter().zip(&after).any(|(old, new)| self.is_worse(old, new));
+            let harmed = (0..after.len()).find(|at| self.veto(&before[*at], &after[*at]).is_some());
+            if let Some(at) = harmed {
+                advice.rejected = Some("it made a failure less safe in a simulation");
+                changes = self.harmless(changes, at, &before[at], &mut advice.withheld)?;
+            } else if is_tuned && !has_gain {
+                advice.rejected = Some("fresh seeds did not confirm its gain");
+                changes.retain(|change| change.fixes.is_some());
+            } else {
+                // A removed change may have prevented the finding that another one adds.
+                let edits = |changes: &[Change]| changes.iter().map(|it| it.edits.len()).sum();
+                let measured: usize = edits(&changes);
+                changes = self.pasteable(changes, &mut advice.withheld);
+                if changes.len() == count && edits(&changes) == measured {
+                    (advice.changes, advice.after) = (without_overridden(changes), after);
+                    advice.rejected = None;
+                    return Ok(Some(revision));
+                }
+                advice.rejected = Some("it adds a risk");
+            }
+        }
+        Ok(None)
+    }
+
+    /// Why changes with this effect are not suggested. No target justifies a new loss of data.
+    fn veto(&self, old: &Outcome, new: &Outcome) -> Option<String> {
+        let is_lossy = new.loses_data() && !old.loses_data();
+        new_harm(old, new).filter(|_| is_lossy || !self.targets.are_set())
+    }
+
+    /// Adds the changes one after another, except those that make failure `at` less safe. It
+    /// removes at least one, because all of them together do that.
+    fn harmless(
+        &self,
+        changes: Vec<Change>,
+        at: usize,
+        before: &Outcome,
+        withheld: &mut Vec<(Change, String)>,
+    ) -> Result<Vec<Change>, Error> {
+        let mut kept = Vec::new();
+        for change in changes {
+            let trial = [&kept[..], std::slice::from_ref(&change)].concat();
+            let seeds = self.simulator.seeds.clone();
+            let after = self.measure("checking side effects", &trial, &[at], seeds)?;
+            match self.veto(before, &after[0]) {
+                Some(harm) => {
+                    withheld.push((change, format!("{harm} ({})", self.failures[at].name)))
+                }
+                None => kept = trial,
+            }
+        }
+        Ok(kept)
+    }
+
+    fn seeds(&self) -> Range<u64> {
+        let Range { start, end } = self.simulator.seeds;
+        end..end + SEARCH_RUNS.min(end - start)
+    }
+
+    /// Whether a failure leaves anything to improve.
+    fn is_open(&self, outcome: &Outcome) -> bool {
+        match self.targets.are_set() {
+            true => outcome.meets(&self.targets) != Some(true),
+            false => outcome.full_recovery.rto.kind != FigureKind::Below || outcome.loses_data(),
+        }
+    }
+
+    /// Whether the difference is worth a change. An RTO just within the target still counts,
+    /// because other seeds may exceed it.
+    fn is_worse(&self, one: &Outcome, other: &Outcome) -> bool {
+        let meets = |outcome: &Outcome| outcome.meets(&self.targets) == Some(true);
+        let safe_rto = self.targets.rto(one.class).map(|target| Seconds(target.0.scaled(85, 100)));
+        let has_margin =
+            |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.headline.rto.meets(rto));
+        one.loses_data() && !other.loses_data()
+            || meets(other) && !meets(one)
+            || !has_margin(one) && (has_margin(other) || one.is_slower_than(other))
+    }
+
+    fn measure(
+        &self,
+        step: &str,
+        changes: &[Change],
+        of: &[usize],
+        seeds: Range<u64>,
+    ) -> Result<Vec<Outcome>, Error> {
+        let failures = Vec::from_iter(of.iter().map(|at| self.failures[*at]));
+        match Revision::of(self.cluster, changes) {
+            Some(revision) => self.simulator.measure(step, &revision.scenario, &failures, seeds),
+            None => Ok(vec![Outcome::not_measured(INVALID.to_string()); of.len()]),
+        }
+    }
+
+    fn eliminate(
+        &self,
+        [mut changes, tight]: [Vec<Change>; 2],
+        open: &[usize],
+        before: &[Outcome],
+    ) -> Result<Found, Error> {
+        if tight.iter().all(|change| change.fixes.is_some()) {
+            return Ok(Found { changes, ..Found::default() });
+        }
+        let mut best = self.measure("searching", &changes, open, self.seeds())?;
+        if changes.len() < tight.len() {
+            // A shorter timeout can delay recovery, if clients then retry before the failover ends.
+            let other = self.measure("searching", &tight, open, self.seeds())?;
+            let losses = |own: &[Outcome], other: &[Outcome]| {
+                own.iter().zip(other).filter(|(own, other)| self.is_worse(own, other)).count()
+            };
+            if losses(&other, &best) < losses(&best, &other) {
+                (changes, best) = (tight, other);
+            }
+        }
+        // Trials are compared with this one reference, so that small losses cannot add up.
+        let best = open.iter().copied().zip(best);
+        let best = Vec::from_iter(best.filter(|(at, best)| self.is_worse(&before[*at], best)));
+        let met = best.iter().filter(|(_, best)| best.meets(&self.targets) == Some(true));
+        let met_before = (0..before.len()).filter(|at| !open.contains(at));
+        let attainable = met.map(|(at, _)| *at).chain(met_before).collect();
+        let (count, all) = (changes.len(), changes.clone());
+        'changes: for index in (0..count).rev() {
+            let mut fewer = changes.clone();
+            let removed = fewer.remove(index);
+            if removed.fixes.is_some() {
+                continue;
+            }
+            let step = format!("trying change {} of {count}", count - index);
+            let Some(Revision { scenario: design, .. }) = Revision::of(self.cluster, &fewer) else {
+                continue;
+            };
+            for (at, best) in best.iter().filter(|(_, best)| concerns(&removed, best)) {
+                let failure = [self.failures[*at]];
+                let trial = self.simulator.measure(&step, &design, &failure, self.seeds())?;
+                if self.is_worse(&trial[0], best) {
+                    continue 'changes;
+                }
+            }
+            changes = fewer;
+        }
+        Ok(Found { changes, all, attainable })
+    }
+}
+
+fn concerns(change: &Change, outcome: &Outcome) -> bool {
+    outcome.not_measured.is_some() || change.role.is_none_or(|it| outcome.roles_hit.contains(it))
+}

@@ -1,0 +1,169 @@
+//! Describes edits of the user's files, and derives the candidates from the tuning table.
+
+use std::collections::BTreeSet;
+
+use hadr_check::{CheckReport, Design, Origin};
+use hadr_core::engine::config::parse_duration;
+use hadr_import::internal::ZEN_DISCOVERY;
+use hadr_scenario::reader::raw_settings::EffectiveValue;
+use hadr_scenario::reader::settings::find;
+use hadr_scenario::redact::redact_setting;
+use hadr_scenario::serialize::text;
+use hadr_systems::tuning::{ATTEMPTS, SSH_TIMEOUT, Tuning, tunings};
+use serde::Serialize;
+
+use super::config_files::{self as files, ConfigFile};
+use super::fixes::fix;
+
+const METHODS: &str = "dfs.ha.fencing.methods";
+
+/// A new value for one key.
+#[derive(Clone, Serialize)]
+pub struct Edit {
+    pub file: ConfigFile,
+    /// Spelt as in the user's file.
+    pub key: String,
+    /// The current name of the key, with any suffix.
+    #[serde(skip)]
+    pub(crate) name: String,
+    /// Without secrets.
+    pub from: String,
+    pub to: String,
+    /// The `file:line` of the value to replace.
+    pub(crate) replaces: Option<String>,
+    /// The equivalent `--set` overrides. Empty if no model reads the key.
+    pub(crate) sets: Vec<String>,
+}
+
+/// Edits that are made together.
+#[derive(Clone, Serialize)]
+pub struct Change {
+    pub edits: Vec<Edit>,
+    pub(crate) effect: String,
+    pub caution: Option<&'static str>,
+    /// The ID of the critical finding that it fixes. Such a change is kept whatever its RTO.
+    pub fixes: Option<&'static str>,
+    /// The role whose failure it concerns, or `None` for any.
+    #[serde(skip)]
+    pub(crate) role: Option<&'static str>,
+}
+
+pub(crate) fn overrides(changes: &[Change]) -> Vec<String> {
+    changes.iter().flat_map(|change| &change.edits).flat_map(|edit| edit.sets.clone()).collect()
+}
+
+/// The changes to search. A later one overrides an earlier one.
+pub(crate) fn candidates(
+    design: &Design<'_>,
+    risks: &CheckReport,
+    may_be_tight: bool,
+) -> Vec<Change> {
+    let mut changes = Vec::from_iter(risks.findings.iter().filter_map(|risk| fix(design, risk)));
+    let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
+    // More frequent failovers would corrupt an unfenced edits directory more often.
+    let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();
+    // Elasticsearch 6 lacks these keys, and does not start with an unknown one.
+    let may_be_old = design.first_of(&[ZEN_DISCOVERY]).is_some();
+    let tunings = tunings().filter(|tuning| match tuning.role {
+        "namenode" => may_fail_over,
+        "elasticsearch" => !may_be_old,
+        _ => true,
+    });
+    for is_tight in [false, true].into_iter().filter(|is_tight| may_be_tight || !is_tight) {
+        for change in tunings.clone().filter_map(|tuning| tuned(design, tuning, is_tight)) {
+            let sets = overrides(std::slice::from_ref(&change));
+            if !sets.iter().all(|set| overrides(&changes).contains(set)) {
+                changes.push(change);
+            }
+        }
+    }
+    changes
+}
+
+fn tuned(design: &Design<'_>, tuning: &Tuning, is_tight: bool) -> Option<Change> {
+    let mut edits: Vec<Edit> = Vec::new();
+    for &(key, usual, tight) in tuning.keys {
+        let to = if is_tight { tight } else { usual };
+        let is_for_clients = key.contains("client.");
+        let mut rows = design.words.sections.iter().flat_map(|section| section.keys);
+        let span = parse_duration(to, Some(rows.find(|row| row.name() == key)?.unit())).ok();
+        for process in design.of_role(tuning.role).take(16) {
+            let value = |key| match tuning.role {
+                "namenode" => design.zkfc_value(process, key),
+                "kafka-broker" if !key.contains("session") => design
+                    .effective_value(design.of_role("kafka-client").next().unwrap_or(process), key),
+                "impalad" => design
+                    .effective_value(design.of_role("statestored").next().unwrap_or(process), key),
+                _ => design.effective_value(process, key),
+            };
+            let now = value(key);
+            let helps = match (now.text.parse::<u64>(), to.parse::<u64>(), now.span.zip(span)) {
+                _ if design.origin == Origin::Client && !is_for_clients => false,
+                _ if key == SSH_TIMEOUT && !value(METHODS).text.contains("sshfence") => false,
+                (Ok(old), Ok(new), _) if key == ATTEMPTS => old < new && !edits.is_empty(),
+                (.., Some((old, new))) => new < old || old.is_zero() && is_for_clients,
+                (Ok(old), Ok(new), None) => new < old,
+                _ => now.text != to,
+            };
+            let edit = edit(design, &now, to).filter(|_| helps);
+            edits.extend(edit.filter(|edit| edits.iter().all(|known| known.key != edit.key)));
+        }
+    }
+    let Tuning { role, effect, caution, .. } = *tuning;
+    let (effect, caution, role) = (effect.to_string(), Some(caution), Some(role));
+    (!edits.is_empty()).then_some(Change { edits, effect, caution, fixes: None, role })
+}
+
+/// Leaves one edit for each key: the last value, under the first change that sets the key.
+pub(crate) fn without_overridden(mut changes: Vec<Change>) -> Vec<Change> {
+    let all = Vec::from_iter(changes.iter().flat_map(|change| change.edits.clone()));
+    let mut seen = BTreeSet::new();
+    changes.retain_mut(|change| {
+        let own = change.edits.iter().filter(|edit| seen.insert(edit.key.clone()));
+        let last = own.filter_map(|edit| all.iter().rfind(|last| last.key == edit.key));
+        change.edits = last.cloned().collect();
+        !change.edits.is_empty()
+    });
+    changes
+}
+
+pub(crate) fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Option<Edit> {
+    let (section, row) = design.words.sections.iter().find_map(|section| {
+        let rows = section.keys.iter().map(|key| (key.name(), *key)).collect();
+        Some((section, find(&rows, &now.name)?.key))
+    })?;
+    let source = design.source_of(now).filter(|setting| !setting.is_from_cli());
+    let is_in = |file| source.is_some_and(|setting| setting.at.file.ends_with(file));
+    let file = match section.family {
+        "hadoop" if section.name == "yarn" || is_in("yarn-site.xml") => files::YARN_SITE,
+        "hadoop" if is_in("core-site.xml") => files::CORE_SITE,
+        "hadoop" if is_in("hdfs-site.xml") || now.name.starts_with("dfs.") => files::HDFS_SITE,
+        "hadoop" => files::CORE_SITE,
+        "hbase" => files::HBASE_SITE,
+        "zookeeper" => files::ZOO_CFG,
+        "kafka" => files::KAFKA_SERVER,
+        "kafka-client" => files::KAFKA_PRODUCER,
+        "elasticsearch" if now.name.starts_with("cluster.") => files::ELASTICSEARCH_YML,
+        "hive" => files::HIVE_SITE,
+        "krb5" => files::KRB5_CONF,
+        "impala" => files::IMPALA_FLAGS,
+        _ => return None,
+    };
+    let set = format!("config.{}.{}={}", section.name, now.name, text(to));
+    let overruling = design.scenario.settings.overruling(&set);
+    let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={}", text(to))));
+    sets.insert(0, set);
+    // A default is a bare number, which would not compare with a new value that has a unit.
+    let from = now.text.trim();
+    let lacks_unit = row.is_span() && from.parse::<u64>().is_ok() && to.ends_with('s');
+    let span = parse_duration(from, Some(row.unit())).ok().filter(|_| lacks_unit);
+    Some(Edit {
+        file,
+        key: design.name_of(now),
+        name: now.name.clone(),
+        from: span.map_or_else(|| redact_setting(&now.name, from), |span| format!("{span}s")),
+        to: to.to_string(),
+        replaces: source.map(|setting| format!("{}:{}", setting.at.file, setting.at.line)),
+        sets,
+    })
+}

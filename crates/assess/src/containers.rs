@@ -1,0 +1,49 @@
+//! Says how to make an edit in a Compose file or a Kubernetes manifest.
+
+use hadr_check::Finding;
+use hadr_import::PathImport;
+use hadr_import::internal::{Operation, Spelling, coverage, spell};
+
+use super::changes::Edit;
+
+/// Whether every container that needs the edit can take it.
+pub(crate) fn is_possible(import: &PathImport, edit: &Edit) -> bool {
+    can_set(import, edit.file.name, &edit.key, &edit.to)
+}
+
+fn can_set(import: &PathImport, file: &str, key: &str, value: &str) -> bool {
+    spell(import, file, key, value).iter().all(|it| it.operation != Operation::Unsupported)
+}
+
+/// Corrects the fixes that assume a host with editable files.
+pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
+    const METHODS: &str = "dfs.ha.fencing.methods";
+    for finding in findings.iter_mut().filter(|_| coverage(import).assumed_placement.is_some()) {
+        // Another directory would be just as temporary, and the daemon may not be able to write it.
+        if finding.rule.id.ends_with("/temporary-directory") {
+            finding.instead = "Mount a volume at this directory.\n\
+                               (Stop the container and copy its files to the volume first.)"
+                .to_string();
+        } else if finding.instead.starts_with(METHODS)
+            && !can_set(import, "hdfs-site.xml", METHODS, "first\nsecond")
+        {
+            finding.instead += "\n(A variable holds only one method. For several, mount a complete \
+                                hdfs-site.xml in place of its variables.)";
+        }
+    }
+}
+
+/// One instruction for each container or resource. Empty for an ordinary file.
+pub(crate) fn instructions(import: &PathImport, edit: &Edit) -> Vec<String> {
+    let instruction = |spelling: Spelling| {
+        let Spelling { path, line, owner, section, operation, name, value, .. } = spelling;
+        let within = if section.is_empty() { section } else { format!(" in {section}") };
+        let action = match operation {
+            Operation::Set => format!("set {name} to \"{value}\"{within}"),
+            Operation::Append => format!("add \"{value}\" to {name}{within}"),
+            Operation::Paste | Operation::Unsupported | _ => format!("paste this{within}"),
+        };
+        format!("{path}:{line}, {owner}: {action}")
+    };
+    spell(import, edit.file.name, &edit.key, &edit.to).into_iter().map(instruction).collect()
+}

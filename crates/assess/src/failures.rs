@@ -1,0 +1,146 @@
+//! The standard failures. What fails is not repaired during a run, so a service that depends on it
+//! shows the assumed repair time.
+
+use std::collections::BTreeSet;
+
+use hadr_check::{Design, Origin};
+use hadr_faults::Group;
+use hadr_import::internal::LIVENESS_TIMEOUT;
+use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
+use hadr_systems::failures::{Action, Failure, HANG, HOST, place};
+use hadr_systems::graph::{Impact, Kind};
+
+use super::cluster::count;
+use crate::Error;
+
+/// The most racks, domains or sites that are tried, of each kind.
+const PLACES_MAX: usize = 4;
+/// A later restart would leave a run too little time to recover.
+const RESTART_MAX_S: u64 = 15 * 60;
+
+pub struct StandardFailure {
+    pub name: String,
+    /// The fault as an inline table of a scenario.
+    pub fault: String,
+    pub(crate) disaster: Disaster,
+    /// The fields of the same fault with a repair, unless it already ends.
+    with_repair: Option<String>,
+    loses_hardware: bool,
+}
+
+struct Text(String);
+
+impl FileReader for Text {
+    fn read(&self, _path: &str) -> Result<Vec<u8>, String> {
+        Ok(self.0.clone().into_bytes())
+    }
+}
+
+impl StandardFailure {
+    pub(crate) fn new(name: &str, fields: &str, vocabulary: &Vocabulary) -> Result<Self, Error> {
+        let fault = format!(r#"{{{fields},at="10s"}}"#);
+        let loaded = load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?;
+        let Document::Disaster(disaster) = loaded.document else {
+            unreachable!("the text has no topology")
+        };
+        Ok(Self {
+            name: name.to_string(),
+            fault,
+            disaster,
+            with_repair: None,
+            loses_hardware: false,
+        })
+    }
+
+    fn of(
+        name: &str,
+        action: Action,
+        target: &str,
+        vocabulary: &Vocabulary,
+    ) -> Result<Self, Error> {
+        match action {
+            Action::Temporary(fields) => Self::new(name, &format!("{fields},{target}"), vocabulary),
+            Action::Lasting(kind) => Ok(Self {
+                with_repair: Some(format!(r#"kind="{kind}",for="1m",{target}"#)),
+                loses_hardware: action == HOST,
+                ..Self::new(name, &format!(r#"kind="{kind}",until="never",{target}"#), vocabulary)?
+            }),
+        }
+    }
+
+    /// Whether it hits a rack, a failure domain or a site, rather than one host.
+    pub(crate) fn is_of_place(&self) -> bool {
+        let mut targets = self.disaster.faults.iter().map(|fault| &fault.target.of);
+        targets.any(|target| matches!(target, Group::Rack(_) | Group::Domain(_) | Group::Site(_)))
+    }
+
+    /// The same failure with a repair after a minute. `None` if it already ends, or if the lost
+    /// hardware may hold the only copy of some data.
+    pub(crate) fn repaired(
+        &self,
+        design: &Scenario,
+        roles_hit: &BTreeSet<String>,
+        vocabulary: &Vocabulary,
+    ) -> Option<Self> {
+        let is_only_copy = |role: &String| {
+            hadr_systems::role(role).is_some_and(|role| role.stores_data)
+                && count(design, role) == 1
+        };
+        if self.loses_hardware && roles_hit.iter().any(is_only_copy) {
+            return None;
+        }
+        Self::new(&self.name, self.with_repair.as_ref()?, vocabulary).ok()
+    }
+}
+
+/// Whether the import added this part of HDFS only so that HBase or YARN can run. The real one may
+/// well be redundant, so its failure would be an invented result.
+pub(crate) fn is_stand_in(design: &Design<'_>, role: &'static str) -> bool {
+    ["namenode", "datanode"].contains(&role)
+        && design.origin != Origin::Scenario
+        && 0 < count(design.scenario, role)
+        && design.of_role(role).next().is_none()
+}
+
+/// The time after which the kubelet restarts a hung etcd member, if the files give it a probe.
+pub(crate) fn etcd_restart_s(design: &Design<'_>) -> Option<u64> {
+    let timeouts = design.all_of(LIVENESS_TIMEOUT).filter_map(|setting| setting.value.parse().ok());
+    timeouts.max().filter(|seconds| *seconds <= RESTART_MAX_S)
+}
+
+/// The failures of the roles in `scenario`, and of its most important racks, domains and sites.
+pub(crate) fn applicable(
+    design: &Design<'_>,
+    scenario: &Scenario,
+    impacts: &[Impact],
+) -> Result<Vec<StandardFailure>, Error> {
+    let (mut failures, vocabulary) = (Vec::new(), design.words);
+    for failure in hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank) {
+        let Failure { name, role, action, .. } = *failure;
+        let target = failure.target_in(scenario).filter(|_| !is_stand_in(design, role));
+        let Some(target) = target else { continue };
+        // A restart cannot follow a selector's earlier match, so the member resumes instead.
+        let restart_s = etcd_restart_s(design).filter(|_| (role, action) == ("etcd", HANG));
+        failures.push(match restart_s {
+            Some(seconds) => {
+                let fields = format!(r#"kind="stop",for="{seconds}s",{target}"#);
+                StandardFailure::new(name, &fields, vocabulary)?
+            }
+            None => StandardFailure::of(name, action, &target, vocabulary)?,
+        });
+    }
+
+    let has_namenode = |place: &Impact| place.roles.contains("namenode");
+    for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
+        let places = impacts.iter().filter(|one| one.kind == kind && !one.holds_everything);
+        // Any NameNode may be the active one, so the place of each is tried.
+        let chosen = places.enumerate().filter(|(rank, place)| *rank == 0 || has_namenode(place));
+        for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
+            let title = format!("{} loss ({name})", kind.name());
+            failures.push(StandardFailure::of(&title, HOST, &place(kind, name), vocabulary)?);
+        }
+    }
+
+    failures.retain(|failure| scenario.with_disaster(&failure.disaster, vocabulary).is_ok());
+    Ok(failures)
+}

@@ -1,0 +1,132 @@
+//! Turns the fixes of findings into changes that can be pasted.
+
+use hadr_check::{Design, Finding, Severity};
+use hadr_scenario::RawSetting;
+use hadr_scenario::reader::raw_settings::EffectiveValue;
+use hadr_scenario::reader::settings::find;
+use hadr_systems::tuning::tunings;
+
+use super::changes::{Change, Edit, edit};
+use super::config_files::KAFKA_SERVER;
+
+const NO_OP_FENCING: &str = "shell(/bin/true) fences nothing. The JournalNodes reject the old \
+    active's writes, but it can serve stale reads; a script that cuts its power prevents those";
+const SSH_ONLY: &str = "sshfence needs your own SSH key, and cannot fence a host that is down; add \
+    a script that cuts the host's power as a second method";
+const SSH_KEY: &str = "use the path of a private RSA key that can log in to every NameNode host";
+
+const MIN_ISR: &str = "min.insync.replicas";
+const INTERNAL_TOPICS: [&str; 2] =
+    ["offsets.topic.replication.factor", "transaction.state.log.replication.factor"];
+const REPLICAS: usize = 3;
+
+/// The fix of a finding, if it can be pasted as it is. A critical one needs no simulation.
+pub(crate) fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
+    let is_critical = finding.rule.severity == Severity::Lethal;
+    let simulated = finding.drill.as_ref().filter(|_| is_critical || finding.proof.is_some());
+    let sets = simulated.and_then(|it| it.advice.as_ref().filter(|_| it.control.is_none()));
+    let (mut edits, caution) = match sets {
+        Some(sets) => edits_of(design, sets)?,
+        None => (more_replicas(design, finding)?, None),
+    };
+    // The minimum also applies to offset commits, which would then need every replica.
+    if edits.iter().any(|edit| edit.name == MIN_ISR) {
+        edits.extend(internal_topics(design));
+    }
+    edits.retain(|edit| edit.from != edit.to || 1 < edit.sets.len());
+
+    let is_tuned = |edit: &Edit| {
+        tunings().flat_map(|tuning| tuning.keys).any(|(key, ..)| edit.key.contains(key))
+    };
+    let effect = format!("fixes the risk that {}", finding.rule.title);
+    let fixes = is_critical.then_some(finding.rule.id);
+    let is_useful = edits.iter().any(|edit| is_critical || !is_tuned(edit));
+    is_useful.then_some(Change { edits, effect, caution, fixes, role: None })
+}
+
+/// Adds to a fix the fixes of the findings that it causes. `design` is the cluster with that fix.
+pub(crate) fn with_follow_ups<'a>(
+    mut change: Change,
+    design: &Design<'_>,
+    caused: impl Iterator<Item = &'a Finding>,
+) -> Change {
+    let reproductions = caused.filter_map(|finding| finding.drill.as_ref());
+    let fixes = reproductions.filter(|it| it.control.is_none()).filter_map(|it| it.advice.as_ref());
+    for (edits, caution) in fixes.filter_map(|sets| edits_of(design, sets)) {
+        let is_new = |edit: &Edit| change.edits.iter().all(|own| own.name != edit.name);
+        if caution.is_none() && edits.iter().all(is_new) {
+            change.edits.extend(edits);
+        }
+    }
+    change
+}
+
+/// The edits that equal the overrides of a reproduction, and their caution.
+fn edits_of(design: &Design<'_>, sets: &[String]) -> Option<(Vec<Edit>, Option<&'static str>)> {
+    let (mut edits, mut caution) = (Vec::new(), None);
+    for set in sets.iter().filter(|set| !set.starts_with("run.") && !set.starts_with("override.")) {
+        let (path, value) = set.strip_prefix("config.")?.split_once('=')?;
+        let (section, key) = path.split_once('.')?;
+        let to = serde_json::from_str::<String>(value).unwrap_or_else(|_| value.to_string());
+        // A JDBC URL may hold credentials, and a script has yet to be written.
+        if key.starts_with("hadr.") || key.ends_with("ConnectionURL") || to.contains("/path/to") {
+            return None;
+        }
+        if to.contains("shell(/bin/true)") {
+            if design.of_role("filer").next().is_some() {
+                return None;
+            }
+            caution = Some(NO_OP_FENCING);
+        } else if to == "sshfence" {
+            caution = Some(SSH_ONLY);
+        } else if key.ends_with("private-key-files") {
+            caution = caution.or(Some(SSH_KEY));
+        }
+        let family = design.words.section(section)?.family;
+        let row = find(&design.words.keys_of(family), key)?;
+        let layer = design.scenario.settings.families.get(family)?;
+        let profile = layer.profile.or(design.words.profiles_of(family).first().copied())?;
+        let written = layer.keys.get(&row.name).cloned();
+        let is_default = written.is_none();
+        let text = written.unwrap_or_else(|| row.key.stock_text(profile));
+        edits.push(edit(
+            design,
+            &EffectiveValue { name: row.name, text, stock: is_default, span: None },
+            &to,
+        )?);
+    }
+    Some((edits, caution))
+}
+
+/// The fix of a finding about too few replicas, which often has no reproduction.
+fn more_replicas(design: &Design<'_>, finding: &Finding) -> Option<Vec<Edit>> {
+    let at = finding.at.as_ref()?;
+    let is_about = |key: &str| design.all_of(key).any(|setting| setting.at == *at);
+    if finding.rule.id == "disks/one-replica" {
+        let namenode = design.of_role("namenode").next()?;
+        let now = design.effective_value(namenode, "dfs.replication");
+        let has_hosts = REPLICAS <= design.of_role("datanode").count();
+        return edit(design, &now, &REPLICAS.to_string()).filter(|_| has_hosts).map(|it| vec![it]);
+    }
+    let is_internal = INTERNAL_TOPICS.into_iter().any(is_about);
+    is_internal.then(|| internal_topics(design))
+}
+
+/// Raises the replication of Kafka's internal topics, which the model does not have.
+fn internal_topics(design: &Design<'_>) -> Vec<Edit> {
+    let has_brokers = REPLICAS <= design.of_role("kafka-broker").count();
+    let is_low = |setting: &&RawSetting| {
+        setting.family == Some("kafka") && setting.value.parse().is_ok_and(|n: usize| n < REPLICAS)
+    };
+    let low = INTERNAL_TOPICS.into_iter().filter_map(|key| design.all_of(key).find(is_low));
+    let edits = low.filter(|_| has_brokers).map(|setting| Edit {
+        file: KAFKA_SERVER,
+        key: setting.name.clone(),
+        name: setting.key.clone(),
+        from: setting.value.clone(),
+        to: REPLICAS.to_string(),
+        replaces: Some(format!("{}:{}", setting.at.file, setting.at.line)),
+        sets: Vec::new(),
+    });
+    edits.collect()
+}

@@ -1,0 +1,166 @@
+//! Assesses one cluster: its dependencies, risks, recovery figures, improvements and DR options.
+
+pub(crate) mod advice;
+pub(crate) mod changes;
+mod cluster;
+pub mod cluster_settings;
+pub mod config_files;
+pub(crate) mod containers;
+pub mod degradation;
+pub mod dr;
+pub(crate) mod failures;
+mod fixes;
+pub(crate) mod fragments;
+pub mod inspection;
+pub mod outcome;
+pub(crate) mod pauses;
+mod revision;
+mod risks;
+pub(crate) mod rollout;
+pub mod simulator;
+mod slowness;
+mod trades;
+
+use hadr_campaign::assessment::Targets;
+use hadr_campaign::internal::untested_systems;
+use hadr_campaign::pool::Panicked;
+use hadr_check::internal::sole_servers;
+use hadr_check::{CheckReport, Severity};
+use hadr_scenario::Diagnostic;
+use hadr_systems::graph::{DependencyGraph, Impact};
+use hadr_systems::warnings::{Warning, hypothetical, warnings};
+use hadr_systems::{dependencies, graph};
+
+use self::advice::Advice;
+use self::cluster::Cluster;
+use self::dr::{DrInputs, DrStudy};
+use self::failures::StandardFailure;
+use self::outcome::Outcome;
+use self::simulator::Simulator;
+use crate::inspection::Inspection;
+
+/// The reason why an assessment produced no result.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error(transparent)]
+    Load(#[from] Diagnostic),
+    /// The cluster does not suit the options.
+    #[error("{0}")]
+    InvalidInput(String),
+    #[error(transparent)]
+    Panic(#[from] Panicked),
+}
+
+/// Everything that `hadr assess` reports.
+pub struct ClusterAssessment<'a> {
+    pub inspection: &'a Inspection,
+    pub graph: DependencyGraph,
+    /// What the loss of each site, rack, host or daemon stops, worst first.
+    pub impacts: Vec<Impact>,
+    /// The findings, ranked and with their simulated consequences.
+    pub risks: CheckReport,
+    pub targets: Targets,
+    pub failures: Vec<StandardFailure>,
+    /// By failure.
+    pub outcomes: Vec<Outcome>,
+    /// The systems without a workload, and the failure classes that have a target but no failure.
+    pub untested: Vec<String>,
+    pub advice: Advice,
+    pub dr: Option<DrStudy>,
+    pub assumptions: Vec<String>,
+    pub warnings: Vec<Warning>,
+    pub seeds: std::ops::Range<u64>,
+    pub reproduce: String,
+}
+
+pub fn assess<'a>(
+    inspection: &'a Inspection,
+    dr: Option<DrInputs>,
+    simulator: &Simulator<'_>,
+) -> Result<ClusterAssessment<'a>, Error> {
+    let targets = simulator.targets;
+    let cluster = Cluster::new(inspection, &simulator.registry)?;
+    let scenario = cluster.scenario()?;
+    let dr = dr.map(|inputs| dr::study(&cluster, inputs, targets, simulator)).transpose()?;
+    let graph = dependencies::graph(&cluster.design(), &inspection.report);
+    let mut impacts = graph.impacts();
+    let failures = failures::applicable(&cluster.design(), &scenario, &impacts)?;
+    // The real service may well be redundant. The report lists these servers as assumed.
+    let invented = inspection.source.coverage().invented_hosts;
+    impacts.retain(|impact| impact.kind != graph::Kind::Host || !invented.contains(&impact.name));
+    let risks = risks::ranked(&cluster, simulator)?;
+    let seeds = simulator.seeds.clone();
+    let all = Vec::from_iter(&failures);
+    let outcomes = simulator.measure("simulating failures", &scenario, &all, seeds.clone())?;
+    let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
+    let advice = search.advise(&risks, &outcomes)?;
+
+    let mut untested = untested_systems(&scenario, &scenario);
+    if failures::is_stand_in(&cluster.design(), "namenode") {
+        untested.push("HDFS (pass hdfs-site.xml)".to_string());
+    }
+    let is_tested = |class: &_| {
+        outcomes.iter().any(|outcome| outcome.class == *class)
+            || dr.iter().any(|dr| dr.assessment.classes.contains(class))
+    };
+    let classes = targets.named_classes().filter(|class| !is_tested(class));
+    untested.extend(classes.map(|class| format!("{} failures", class.name())));
+
+    let mut caveats = Vec::from_iter(hypothetical(&scenario, &simulator.registry));
+    caveats.extend(dr.iter().filter(|dr| !dr.untested.is_empty()).map(|dr| Warning {
+        kind: "not-tested",
+        message: format!("the DR designs do not cover {}", dr.untested.join(", ")),
+    }));
+    let sole = sole_servers(&cluster.design()).into_iter().map(|sole| sole.rule);
+    for rule in inspection.lost_by_import()?.into_iter().map(|finding| finding.rule).chain(sole) {
+        let message = format!("the figures assume that this is fixed: {}", rule.title);
+        let warning = Warning { kind: "simplification", message };
+        if !caveats.contains(&warning) {
+            caveats.push(warning);
+        }
+    }
+    let under = |one: &StandardFailure| scenario.with_disaster(&one.disaster, &cluster.vocabulary);
+    for warning in
+        failures.iter().flat_map(under).flat_map(|one| warnings(&one, &simulator.registry))
+    {
+        if !caveats.contains(&warning) {
+            caveats.push(warning);
+        }
+    }
+    Ok(ClusterAssessment {
+        inspection,
+        graph,
+        impacts,
+        risks,
+        targets,
+        failures,
+        outcomes,
+        untested,
+        advice,
+        dr,
+        assumptions: cluster.assumptions(&scenario),
+        warnings: caveats,
+        seeds,
+        reproduce: simulator.reproduce.to_string(),
+    })
+}
+
+impl ClusterAssessment<'_> {
+    /// Whether the unchanged cluster has no critical risk and meets the targets, as must one of any
+    /// DR designs. `None` if the runs cannot tell.
+    pub fn passes(&self) -> Option<bool> {
+        let mut results = Vec::from_iter(self.outcomes.iter().map(|one| one.meets(&self.targets)));
+        results.push(Some(self.risks.count(Severity::Lethal) == 0));
+        results.extend(self.dr.as_ref().map(DrStudy::passes));
+        results.extend((self.outcomes.is_empty() || !self.untested.is_empty()).then_some(None));
+        all_hold(&results)
+    }
+}
+
+/// A conjunction in which `None` is undecided.
+fn all_hold(results: &[Option<bool>]) -> Option<bool> {
+    match results.contains(&Some(false)) {
+        true => Some(false),
+        false => (!results.contains(&None)).then_some(true),
+    }
+}

@@ -1,0 +1,152 @@
+//! Runs the batches of an assessment on a thread pool.
+
+use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::sync::Arc;
+
+use hadr_campaign::assessment::Targets;
+use hadr_campaign::pool::Pool;
+use hadr_campaign::recovery::{Figure, RecoveryModel};
+use hadr_core::model::Registry;
+use hadr_runner::run_cache::RunCache;
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::assumptions::price_list::PriceList;
+use hadr_scenario::{Scenario, Vocabulary};
+
+use super::degradation::{Degraded, Scale};
+use super::failures::StandardFailure;
+use super::outcome::Outcome;
+use super::slowness;
+use crate::Error;
+
+pub struct Simulator<'a> {
+    pub registry: Arc<Registry>,
+    /// With all its workers, of which only a sample is simulated.
+    pub whole_cluster: &'a Scenario,
+    pub targets: Targets,
+    pub jobs: Option<NonZeroUsize>,
+    pub cache: &'a RunCache,
+    /// The seeds of all reported figures. The search uses others.
+    pub seeds: Range<u64>,
+    /// Receives the name of a step, its finished runs and its total.
+    pub progress: &'a (dyn Fn(&str, usize, usize) + Sync),
+    pub reproduce: &'a str,
+}
+
+impl Simulator<'_> {
+    pub(crate) fn each<T: Send>(
+        &self,
+        step: &str,
+        count: usize,
+        task: impl Fn(usize) -> T + Sync,
+    ) -> Result<Vec<T>, Error> {
+        let progress = |done| (self.progress)(step, done, count);
+        progress(0);
+        let results = Pool { progress: &progress, ..Pool::of(self.jobs) }.run(count, task);
+        Ok(results?)
+    }
+
+    /// The first `count` of the seeds, for studies that need fewer.
+    pub(crate) fn first_seeds(&self, count: u64) -> Range<u64> {
+        self.seeds.start..self.seeds.end.min(self.seeds.start + count)
+    }
+
+    /// Why the models reject a design, if they do.
+    pub(crate) fn rejection(&self, design: &Scenario) -> Option<String> {
+        Session::open(Arc::new(design.clone()), self.registry.clone(), 0, Watch::default()).err()
+    }
+
+    /// Returns the records of each scenario in seed order.
+    pub(crate) fn run(
+        &self,
+        step: &str,
+        scenarios: &[Option<Arc<Scenario>>],
+        seeds: Range<u64>,
+    ) -> Result<Vec<Vec<Record>>, Error> {
+        let cells = (0..scenarios.len()).filter(|cell| scenarios[*cell].is_some());
+        let tasks = Vec::from_iter(seeds.flat_map(|seed| cells.clone().map(move |at| (at, seed))));
+        let finished =
+            self.cache.with_campaign(scenarios, self.registry.clone(), false, |runs| {
+                self.each(step, tasks.len(), |task| {
+                    let (cell, seed) = tasks[task];
+                    runs.stored(cell, seed).unwrap_or_else(|| runs.simulate(cell, seed))
+                })
+            })?;
+        let mut records = vec![Vec::new(); scenarios.len()];
+        for ((cell, _), record) in tasks.iter().zip(finished) {
+            records[*cell].push(record);
+        }
+        Ok(records)
+    }
+
+    /// Returns one outcome for each failure.
+    pub(crate) fn measure(
+        &self,
+        step: &str,
+        design: &Scenario,
+        failures: &[&StandardFailure],
+        seeds: Range<u64>,
+    ) -> Result<Vec<Outcome>, Error> {
+        if let Some(reason) = self.rejection(design) {
+            return Ok(vec![Outcome::not_measured(reason); failures.len()]);
+        }
+        let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
+        let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
+        let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
+        let records = self.run(step, &scenarios, seeds.clone())?;
+        let has_jobs = design.loads.iter().any(|load| load.service == "yarn-job");
+        let measured = self.each(step, failures.len(), |at| {
+            let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
+            let mut model = RecoveryModel::new(design, faults, &prices, registry);
+            let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
+            let mut records = scenarios[at].as_deref().map(verify).unwrap_or_default();
+            let slow_until_repair_s = slowness::end_at_failover(&mut records);
+            let roles_hit = roles_hit(design, &records);
+            let outcome = match has_jobs && !roles_hit.contains("nodemanager") {
+                true => Outcome::without_job_bounds(&records, &model, &self.targets),
+                false => Outcome::of(&records, &model, &self.targets),
+            };
+            let outcome = Outcome {
+                roles_hit,
+                slow_until_repair_s,
+                degradation: Degraded::of(
+                    &records,
+                    Scale::of(self.whole_cluster, design, failures[at]),
+                ),
+                ..outcome
+            };
+            (outcome, records.iter().any(|record| model.has_stranded_data(record)))
+        })?;
+        let (mut outcomes, stranded): (Vec<_>, Vec<_>) = measured.into_iter().unzip();
+
+        // Writes cannot be read back from a service that is down, so repeat with an early repair.
+        // That would also bring back data that only the lost hardware holds.
+        for ((failure, outcome), is_stranded) in failures.iter().zip(&mut outcomes).zip(stranded) {
+            if seeds == self.seeds
+                && !is_stranded
+                && outcome.rpo == Figure::UNKNOWN
+                && (outcome.needs_operator() || !outcome.slow_until_repair_s.is_empty())
+                && let Some(repaired) = failure.repaired(design, &outcome.roles_hit, &vocabulary)
+            {
+                let repeated = self.measure(step, design, &[&repaired], seeds.clone())?.remove(0);
+                (outcome.rpo, outcome.lossy_services) = (repeated.rpo, repeated.lossy_services);
+                outcome.samples.rpo = repeated.samples.rpo;
+            }
+        }
+        Ok(outcomes)
+    }
+}
+
+/// The roles of the processes that a fault named, directly or by their host. A fault that names
+/// neither may affect any role.
+fn roles_hit(design: &Scenario, records: &[Record]) -> BTreeSet<String> {
+    let faults = records.iter().filter_map(|record| record.faults.last());
+    let names = BTreeSet::from_iter(faults.flat_map(|fault| fault.target.split([' ', ','])));
+    let topology = &design.topology;
+    let (hit, others): (Vec<_>, Vec<_>) = topology.processes.iter().partition(|process| {
+        names.contains(&*process.name) || names.contains(&*topology.hosts[process.host].name)
+    });
+    let processes = if hit.is_empty() { others } else { hit };
+    processes.into_iter().map(|process| process.role.clone()).collect()
+}

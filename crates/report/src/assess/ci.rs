@@ -1,0 +1,77 @@
+//! The assessment as test results and SARIF.
+
+use hadr_assess::ClusterAssessment;
+use hadr_check::{CheckReport, Severity};
+use hadr_import::fingerprint;
+use hadr_systems::warnings::HYPOTHETICAL;
+use serde_json::Value;
+
+use super::{dr, wording};
+use crate::check;
+use crate::ci::{TestResult, sarif};
+use crate::compare::figures::targets;
+use crate::hypothetical::label_result;
+
+/// Returns a result for each risk and failure, and a SARIF log that also has the notes. `risks`
+/// are located in files on disk, and `file` stands for the whole cluster.
+pub fn results(
+    assessment: &ClusterAssessment<'_>,
+    risks: &CheckReport,
+    file: &str,
+) -> (Vec<TestResult>, Value) {
+    let result = |name: &str, is_met: Option<bool>, claim: String| TestResult {
+        name: name.to_string(),
+        file: file.to_string(),
+        line: 1,
+        property: match is_met {
+            Some(true) => None,
+            Some(false) => Some("objective/targets".to_string()),
+            None => Some(TestResult::INCONCLUSIVE.to_string()),
+        },
+        claim,
+        reproduce: assessment.reproduce.clone(),
+        fingerprint: fingerprint(name),
+    };
+    let goal = &assessment.targets;
+    let failures = assessment.failures.iter().zip(&assessment.outcomes);
+    let mut results = Vec::from_iter(failures.map(|(failure, outcome)| {
+        let [rto, rpo, split_brain] = wording::figures(outcome);
+        let rto = rto.replace('*', " (assumed repair time)");
+        let mut claim =
+            format!("{}: RTO {rto}, RPO {rpo}, split brain: {split_brain}", failure.name);
+        claim.extend(outcome.unknown_because(goal).map(|reason| format!("; {reason}")));
+        claim.extend(goal.are_set().then(|| format!("; the target is {}", targets(goal))));
+        claim.extend(outcome.verdict(goal).is_provisional().then_some(" (provisional)"));
+        result(&failure.name, outcome.meets(goal), claim)
+    }));
+    if results.is_empty() {
+        results.push(result("failures", None, "no standard failure applies".to_string()));
+    }
+    for name in &assessment.untested {
+        results.push(result(name, None, format!("not tested: {name}")));
+    }
+    if let Some(study) = &assessment.dr {
+        results.push(result("DR designs", study.passes(), dr::conclusion(study)));
+    }
+    if assessment.warnings.iter().any(|warning| warning.kind == HYPOTHETICAL) {
+        results.iter_mut().for_each(label_result);
+    }
+    let (mut log, measured) = (check::json::sarif(risks), sarif(&results));
+    for path in ["/runs/0/tool/driver/rules", "/runs/0/results"] {
+        if let (Some(Value::Array(all)), Some(Value::Array(more))) =
+            (log.pointer_mut(path), measured.pointer(path))
+        {
+            all.extend_from_slice(more);
+        }
+    }
+    for risk in risks.findings.iter().filter(|risk| risk.rule.severity != Severity::Note) {
+        let name = format!("{} ({})", risk.rule.id, wording::location(risk));
+        let mut result = result(&name, None, risk.consequence.clone());
+        result.property = (risk.rule.severity == Severity::Lethal).then(|| risk.rule.id.into());
+        if let Some(at) = &risk.at {
+            (result.file, result.line) = (at.file.clone(), at.line);
+        }
+        results.push(result);
+    }
+    (results, log)
+}

@@ -1,0 +1,277 @@
+//! The sentences that the terminal output and the page share.
+
+use std::collections::BTreeSet;
+
+use hadr_assess::ClusterAssessment;
+use hadr_assess::degradation::Degraded;
+use hadr_assess::outcome::Outcome;
+use hadr_campaign::assessment::Targets;
+use hadr_check::internal::{Mistake, count_mistakes};
+use hadr_check::{Finding, Severity};
+use hadr_systems::graph::{Impact, Kind};
+
+use crate::check::coverage;
+use crate::compare::figures::{figure, targets, time};
+use crate::service_level::share_text;
+
+pub(super) const REPAIR_NOTE: &str =
+    "* down until an operator acts; the repair time is assumed, and RPO 0 assumes intact disks";
+
+pub(super) fn counted(count: usize, one: &str, many: &str) -> String {
+    match count {
+        0 => format!("no {one}"),
+        1 => format!("1 {one}"),
+        _ => format!("{count} {many}"),
+    }
+}
+
+/// The first `limit` names, and the number of the others.
+pub(super) fn some(names: &[impl AsRef<str>], limit: usize) -> String {
+    let shown = Vec::from_iter(names.iter().take(limit).map(AsRef::as_ref)).join(", ");
+    match names.len().saturating_sub(limit) {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
+    }
+}
+
+pub(super) const fn is_repair_assumed(outcome: &Outcome) -> bool {
+    outcome.needs_operator() && outcome.headline.rto.s.is_some()
+}
+
+pub(super) fn rto(outcome: &Outcome) -> String {
+    format!("{}{}", figure(outcome.headline.rto), if is_repair_assumed(outcome) { "*" } else { "" })
+}
+
+pub(super) const fn split_brain(grade: u8) -> &'static str {
+    match grade {
+        0 => "none",
+        1 => "dual active",
+        2 => "stale reads",
+        _ => "divergence",
+    }
+}
+
+/// The RTO, RPO and split brain.
+pub(super) fn figures(outcome: &Outcome) -> [String; 3] {
+    let grade = split_brain(outcome.split_brain_grade);
+    let grade = if outcome.split_brain_measured { grade } else { "not measured" };
+    [rto(outcome), figure(outcome.rpo), grade.to_string()]
+}
+
+pub(super) const fn verdict(is_met: Option<bool>) -> &'static str {
+    match is_met {
+        Some(true) => "met",
+        Some(false) => "missed",
+        None => "unknown",
+    }
+}
+
+/// The verdict on one failure, or `None` if its class has no target.
+pub(super) fn target_verdict(outcome: &Outcome, targets: &Targets) -> Option<&'static str> {
+    targets.cover(outcome.class).then(|| verdict(outcome.meets(targets)))
+}
+
+pub(super) fn degraded(found: &Degraded) -> String {
+    let duration = if found.censored {
+        "until the repair".to_owned()
+    } else {
+        format!("for {}", time(found.duration_s))
+    };
+    let share = share_text(found.share_ppm);
+    format!("{share} of {} takes {} longer, {duration}", found.service, time(found.added_delay_s))
+}
+
+/// The services that work again but stay slow.
+pub(super) fn slow(outcome: &Outcome) -> Option<String> {
+    let wait = outcome.slow_until_repair_s.values().max()?;
+    let services = some(&Vec::from_iter(outcome.slow_until_repair_s.keys()), 3);
+    Some(format!("requests of {services} take up to {}, until the repair", time(*wait)))
+}
+
+/// The findings of the checks. The dependency graph can miss what the simulation shows.
+fn findings(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { risks, impacts, failures, outcomes, .. } = assessment;
+    let critical = counted(
+        count_mistakes(&risks.findings, Severity::Lethal),
+        "critical risk",
+        "critical risks",
+    );
+    let warnings =
+        counted(count_mistakes(&risks.findings, Severity::Warning), "warning", "warnings");
+    let points = impacts.iter().filter(|impact| impact.is_single_point()).count();
+    let stuck = outcomes.iter().zip(failures).filter(|(outcome, _)| outcome.needs_operator());
+    let stuck = Vec::from_iter(stuck.map(|(_, failure)| &failure.name));
+    if points == 0 && !stuck.is_empty() {
+        let stuck = some(&stuck, 2);
+        return format!(
+            "A service stays down after: {stuck}. The settings have {critical} and {warnings}."
+        );
+    }
+    let points = counted(points, "single point of failure", "single points of failure");
+    format!("Found {critical}, {warnings} and {points}{}.", among_known(assessment))
+}
+
+/// Qualifies a count of single points of failure, which assumed servers and hosts may hide.
+fn among_known(assessment: &ClusterAssessment<'_>) -> String {
+    let coverage = assessment.inspection.source.coverage();
+    let among = if coverage.assumed.is_empty() { "" } else { " among the servers in the files" };
+    let condition = coverage.assumed_placement.map(|placement| format!(", if {placement}"));
+    format!("{among}{}", condition.unwrap_or_default())
+}
+
+/// What to say if the dependency graph has no single point of failure.
+pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
+    let coverage = assessment.inspection.source.coverage();
+    if let Some(servers) = coverage::assumed(&coverage) {
+        return format!("No single point of failure is known, but these are assumed: {servers}");
+    }
+    if let Some(placement) = coverage.assumed_placement {
+        return format!("No single point of failure is known, but it is assumed that {placement}");
+    }
+    match assessment.outcomes.iter().any(Outcome::needs_operator) {
+        true => "The daemons are redundant, but some failures below still need an operator".into(),
+        false => format!("No single point of failure{}", shared_fate(&assessment.impacts)),
+    }
+}
+
+pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { failures, outcomes, advice, untested, .. } = assessment;
+    let mut text = findings(assessment);
+    text.extend((!untested.is_empty()).then(|| format!(" Not tested: {}.", untested.join(", "))));
+    let unassessed = assessment.inspection.source.coverage().unassessed;
+    let names = Vec::from_iter(unassessed.iter().map(|service| &service.name));
+    text.extend((!names.is_empty()).then(|| format!(" Not assessed: {}.", some(&names, 4))));
+    let worst = |outcomes: &[Outcome]| {
+        let measured = outcomes.iter().zip(failures).filter(|(one, _)| one.not_measured.is_none());
+        let (outcome, failure) = measured.rev().max_by_key(|(outcome, _)| outcome.headline.rto)?;
+        Some((rto(outcome).replace('*', " (an assumed repair time)"), &failure.name))
+    };
+    let goal = &assessment.targets;
+    let met = |all: &[Outcome]| {
+        all.iter().filter(|one| goal.cover(one.class) && one.meets(goal) == Some(true)).count()
+    };
+    let Some((slowest, failure)) = worst(outcomes) else {
+        return text + " No failure could be measured.";
+    };
+    let all = outcomes.iter().filter(|outcome| goal.cover(outcome.class)).count();
+    let after = if 0 < all {
+        let now = met(outcomes);
+        let is_provisional = outcomes.iter().any(|outcome| outcome.verdict(goal).is_provisional());
+        let meets = if is_provisional { "provisionally meets" } else { "meets" };
+        text += &format!(" The cluster {meets} {} in {now} of {all} failures", targets(goal));
+        (!advice.after.is_empty() && met(&advice.after) != now)
+            .then(|| format!("in {}", met(&advice.after)))
+    } else {
+        text += &format!(" The worst RTO is {slowest}, for {failure}");
+        worst(&advice.after).map(|(after, _)| after).filter(|after| *after != slowest)
+    };
+    text += &after.map_or(".".into(), |after| format!("; with the changes below, {after}."));
+    // One service's unknown RPO must not hide another's loss.
+    let is_lossy = |outcome: &Outcome| outcome.loses_data() || !outcome.lossy_services.is_empty();
+    let lossy = outcomes.iter().zip(failures).filter(|(outcome, _)| is_lossy(outcome));
+    let services = BTreeSet::from_iter(outcomes.iter().flat_map(|one| &one.lossy_services));
+    let of =
+        (!services.is_empty()).then(|| format!(" (of {})", some(&Vec::from_iter(services), 3)));
+    match Vec::from_iter(lossy.map(|(_, failure)| &failure.name)) {
+        names if names.is_empty() => text,
+        names => format!("{text} Data is lost in: {}{}.", some(&names, 2), of.unwrap_or_default()),
+    }
+}
+
+/// The single points of failure, one sentence for those that stop the same services.
+pub(super) fn single_points(impacts: &[Impact], names_max: usize) -> Vec<String> {
+    let mut groups: Vec<(&[String], Vec<String>)> = Vec::new();
+    for impact in impacts.iter().filter(|impact| impact.is_single_point()) {
+        let name = format!("{} {}", impact.kind.name(), impact.name);
+        match groups.iter_mut().find(|(services, _)| **services == impact.services) {
+            Some((_, names)) => names.push(name),
+            None => groups.push((&impact.services, vec![name])),
+        }
+    }
+    let sentences = groups.iter().map(|(services, names)| {
+        let verb = if names.len() == 1 { "can stop" } else { "can each stop" };
+        format!("{} {verb} {}", some(names, names_max), services.join(", "))
+    });
+    sentences.collect()
+}
+
+/// What the list of single points of failure leaves out.
+pub(super) fn shared_fate(impacts: &[Impact]) -> &'static str {
+    let is_sole = |kind| impacts.iter().any(|one| one.kind == kind && one.holds_everything);
+    match (is_sole(Kind::Rack), is_sole(Kind::Site)) {
+        (true, _) => ", apart from the only rack and site",
+        (false, true) => ", apart from the only site",
+        (false, false) => "",
+    }
+}
+
+pub(super) fn location(finding: &Finding) -> String {
+    finding.at.as_ref().map_or("default".to_string(), |at| format!("{}:{}", at.file, at.line))
+}
+
+pub(super) fn locations(mistake: &Mistake<'_>) -> String {
+    Vec::from_iter(mistake.places.iter().map(|finding| location(finding))).join(", ")
+}
+
+/// The first place, and the number of others. With several, the folder tells the hosts apart.
+pub(super) fn short_location(mistake: &Mistake<'_>) -> String {
+    let (first, others) = (location(mistake.finding), mistake.places.len() - 1);
+    let start = first.rmatch_indices('/').nth(others.min(1)).map_or(0, |(at, _)| at + 1);
+    let more = if others == 0 { String::new() } else { format!(" (+{others})") };
+    format!("{}{more}", &first[start..])
+}
+
+pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { outcomes, targets, advice, .. } = assessment;
+    let is_met = targets.are_set() && outcomes.iter().all(|one| one.meets(targets) == Some(true));
+    match advice.rejected {
+        Some(reason) => format!("A change was found but is not suggested: {reason}."),
+        None if !advice.withheld.is_empty() && !is_met => {
+            "No setting is suggested; the report lists those that would add a risk.".to_string()
+        }
+        None if is_met => "No setting needs to change to meet the targets.".to_string(),
+        None => "None of the settings searched shortens a recovery enough to suggest it.".into(),
+    }
+}
+
+/// What the changes leave to do.
+pub(super) fn remaining(assessment: &ClusterAssessment<'_>) -> Option<String> {
+    let ClusterAssessment { outcomes, targets, advice, failures, .. } = assessment;
+    let outcomes = if advice.after.is_empty() { outcomes } else { &advice.after };
+    let open = outcomes.iter().zip(failures).filter(|(outcome, _)| match targets.are_set() {
+        true => outcome.meets(targets) == Some(false),
+        false => outcome.needs_operator() || outcome.loses_data(),
+    });
+    let names = Vec::from_iter(open.map(|(_, failure)| &failure.name));
+
+    (!names.is_empty()).then(|| format!("Not solved by tuning: {}", some(&names, 3)))
+}
+
+pub(super) fn seeds(seeds: &std::ops::Range<u64>) -> String {
+    match seeds.end - seeds.start {
+        1 => format!("seed {}", seeds.start),
+        _ => format!("seeds {} to {}", seeds.start, seeds.end - 1),
+    }
+}
+
+pub(super) fn statistic(assessment: &ClusterAssessment<'_>) -> String {
+    match assessment.seeds.end - assessment.seeds.start {
+        1 => "1 run each".to_string(),
+        runs @ ..10 => format!("median and worst of {runs} runs"),
+        runs => format!("median and 90th percentile of {runs} runs"),
+    }
+}
+
+/// The price of the changes in unnecessary failovers.
+pub(super) fn pause_cost(assessment: &ClusterAssessment<'_>) -> Option<String> {
+    let pauses = &assessment.advice.pauses;
+    let totals = pauses.iter().map(|pause| [pause.before, pause.after, pause.runs]);
+    let [before, after, runs] = totals.reduce(|sum, one| [0, 1, 2].map(|at| sum[at] + one[at]))?;
+    let mut new = Vec::from_iter(pauses.iter().filter(|pause| pause.before < pause.after));
+    new.dedup_by_key(|pause| pause.daemon);
+    let new =
+        Vec::from_iter(new.iter().map(|one| format!("{} s in the {}", one.pause_s, one.daemon)));
+    let detail =
+        if new.is_empty() { String::new() } else { format!("; now also at {}", new.join(", ")) };
+    Some(format!("{after} of {runs} GC pauses cause a failover (was {before}){detail}"))
+}

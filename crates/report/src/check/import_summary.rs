@@ -1,0 +1,83 @@
+//! The summary of an import: the cluster, the files, the assumptions and the unused keys.
+
+use std::collections::BTreeSet;
+
+use hadr_assess::inspection::Inspection;
+use hadr_import::{PathImport, name_list};
+
+use super::text::{WIDTH, wrapped};
+use crate::run::text::plural;
+
+/// Leaves room for the other rows on a screen of 24 lines.
+const NOTE_LINES_MAX: usize = 11;
+const LIST_WIDTH: usize = 160;
+
+/// Renders the summary. It fits one screen unless `is_verbose`, which lists everything.
+pub fn summary(inspection: &Inspection, import: &PathImport, is_verbose: bool) -> String {
+    let mut rows = cluster(inspection, import);
+    let (notes, unused) = (&import.imported.notes, &import.imported.unused);
+    if is_verbose {
+        rows.extend(import.used.iter().map(|path| format!("used: {path}")));
+        rows.extend(import.skipped.iter().map(|it| format!("skipped: {}: {}", it.path, it.reason)));
+        rows.extend(notes.iter().map(|note| format!("note: {note}")));
+        rows.extend(unused.iter().map(|key| format!("unused: {key}")));
+        return rows.join("\n");
+    }
+    rows.push(files(import));
+    let mut lines = 0;
+    for (index, note) in notes.iter().map(|note| row("note", note)).enumerate() {
+        lines += note.lines().count();
+        if NOTE_LINES_MAX < lines {
+            rows.push(format!("note: {} more; use --verbose to list them", notes.len() - index));
+            break;
+        }
+        rows.push(note);
+    }
+    let hint = if unused.is_empty() { "" } else { " that no model reads (listed by --verbose)" };
+    rows.push(format!("unused: {}{hint}", plural(unused.len(), "key")));
+    rows.join("\n")
+}
+
+fn cluster(inspection: &Inspection, import: &PathImport) -> Vec<String> {
+    let topology = &inspection.scenario.topology;
+    let servers = || topology.processes.iter().filter(|process| process.load.is_none());
+    let count = |role| servers().filter(|process| process.role == role).count();
+    let hosts = BTreeSet::from_iter(servers().map(|process| process.host)).len();
+    let racks = match topology.racks.len() {
+        1 => "one rack or none given".to_string(),
+        racks => plural(racks, "rack"),
+    };
+    let daemons = match import.imported.client_only {
+        true => format!("client configuration for {}", plural(count("namenode"), "NameNode")),
+        false => inspection.report.design.clone(),
+    };
+    let mut rows = vec![row("cluster", &daemons)];
+    rows.extend(
+        (!import.imported.client_only)
+            .then(|| format!("layout: {}, {racks}", plural(hosts, "host"))),
+    );
+    if 0 < count("namenode") && count("datanode") == 0 {
+        rows.push(row("missing", "DataNodes; add the workers file to simulate file data too"));
+    }
+    rows
+}
+
+/// The rows that name the files used and skipped.
+pub fn files(import: &PathImport) -> String {
+    let skipped = Vec::from_iter(import.skipped.iter().map(|file| file.path.clone()));
+    let lists = [("used", &import.used), ("skipped", &skipped)].into_iter();
+    let rows = lists.filter(|(_, paths)| !paths.is_empty()).map(|(label, paths)| {
+        let mut folders = paths[0].rmatch_indices('/').map(|(end, _)| &paths[0][..=end]);
+        let is_common =
+            |folder: &&str| 1 < paths.len() && paths.iter().all(|it| it.starts_with(folder));
+        let folder = folders.find(is_common).unwrap_or_default();
+        let names = Vec::from_iter(paths.iter().map(|path| &path[folder.len()..]));
+        let list = name_list(&names, LIST_WIDTH);
+        row(label, &if folder.is_empty() { list } else { format!("{list} (in {folder})") })
+    });
+    Vec::from_iter(rows).join("\n")
+}
+
+fn row(label: &str, text: &str) -> String {
+    wrapped(&format!("{label}: {text}"), WIDTH - 2).join("\n  ")
+}

@@ -1,0 +1,268 @@
+//! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
+
+use std::collections::BTreeSet;
+
+use hadr_campaign::assessment::{Assessment, CellStatus, ClassFigures, DesignAssessment};
+use hadr_campaign::recovery::Figure;
+use hadr_campaign::summary::Summary;
+
+use super::conclusion::{GRADES, headline, reasons, section};
+use super::decision::grouped;
+use super::figures::{WIDTH, figure, level, ms, paragraph, redone_writes, sum, time};
+use super::text::{wrap_heading, write_line};
+use crate::format::paint::{Ink, Paint};
+use crate::run::text::{TextOptions, plural};
+
+/// Two heading lines and each design's entry.
+type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
+
+pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOptions) -> String {
+    let mut page = headline(assessment, options.paint);
+    page.push_str(&designs(assessment, options));
+    let is_rated = assessment.designs.iter().any(|design| design.annual_downtime_s.is_some());
+    if assessment.targets.downtime_cost.is_some() && !is_rated {
+        page.push_str(
+            "\n--downtime-cost has no effect, as no disaster has a frequency (`every`).\n",
+        );
+    } else if assessment.targets.downtime_cost.is_some() {
+        let total = |design: &DesignAssessment| grouped(design.total_cost(&assessment.targets));
+        let columns: [Column<'_>; 2] = [
+            (["annual", "downtime"], &|design| {
+                design.headline.availability_ppm.and(design.headline.annual_downtime_s).map(time)
+            }),
+            (["annual cost", "with downtime"], &|design| Some(total(design))),
+        ];
+        page.push_str(&table(assessment, &columns, options.paint));
+    }
+    if !assessment.no_fault_injected {
+        page.push_str(&reasons(assessment, options));
+        if options.details || assessment.sensitivity.is_empty() {
+            page.push('\n');
+        }
+        page.push_str(&paragraph("", &legend(assessment, summary)));
+    }
+    page
+}
+
+/// Omits the columns without entries.
+fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> String {
+    let designs = &assessment.designs;
+    let columns =
+        columns.iter().filter(|(_, entry)| designs.iter().any(|one| entry(one).is_some()));
+    let columns = Vec::from_iter(columns.map(|(heading, entry)| {
+        let entries = designs.iter().map(|design| entry(design).unwrap_or("–".to_owned()));
+        Vec::from_iter(heading.map(str::to_owned).into_iter().chain(entries))
+    }));
+    if columns.is_empty() {
+        return String::new();
+    }
+    let names = designs.iter().map(|design| design.architecture.clone());
+    let names = Vec::from_iter(["", "design"].map(str::to_owned).into_iter().chain(names));
+    let widest =
+        |texts: &Vec<String>| texts.iter().map(|one| one.chars().count()).fold(0, Ord::max);
+    let widths = Vec::from_iter(columns.iter().map(widest));
+    let room = WIDTH.saturating_sub(widths.iter().map(|width| width + 2).sum());
+    let wrap = |name: &String| {
+        let mut lines = wrap_heading(name, room);
+        lines.iter_mut().skip(1).for_each(|line| line.insert_str(0, "  "));
+        lines
+    };
+    let width = widest(&names.iter().flat_map(wrap).collect());
+
+    let mut page = "\n".to_owned();
+    for (row, mut lines) in names.iter().map(wrap).enumerate() {
+        let name = lines.pop().unwrap_or_default();
+        page.extend(lines.into_iter().map(|line| line + "\n"));
+        let cells = columns.iter().map(|one| (one[row].clone(), (row < 2).then_some(Ink::Faint)));
+        write_line(&mut page, &format!("{name:width$}"), cells.zip(&widths), paint);
+    }
+    page
+}
+
+pub(super) fn designs(
+    assessment: &Assessment,
+    TextOptions { paint, details }: TextOptions,
+) -> String {
+    let class = assessment.classes.iter().copied().find(|class| class.is_site_level());
+    let class = class.filter(|_| assessment.designs.iter().all(|design| !design.hypothetical));
+    let worst = |design: &DesignAssessment, measure: fn(&ClassFigures) -> Figure| {
+        let shown = design.classes.iter().filter(|one| class.is_none_or(|of| of == one.class));
+        shown.map(measure).max().map(figure)
+    };
+    let scope = class.map_or("worst", |class| class.name());
+    // DR designs differ by milliseconds, and their table has no room for more.
+    let has_request_table = details || class.is_none();
+    let tail = format!("RTO p{}", assessment.targets.confidence.share_percent());
+    let columns: [Column<'_>; 8] = [
+        ([scope, "RTO p50"], &|design| worst(design, |figures| figures.rto_median)),
+        ([scope, &tail], &|design| worst(design, |figures| figures.rto_tail)),
+        ([scope, "RPO"], &|design| worst(design, |figures| figures.rpo)),
+        (["split", "brain"], &|design| {
+            let grade = design.split_brain.first().map_or(0, |risk| risk.grade);
+            design.classes.first().map(|_| GRADES[usize::from(grade)].to_owned())
+        }),
+        (["uptime*", "%"], &|design| {
+            let ppm = design.headline.availability_ppm?.min(999_999);
+            Some(format!("{}.{:04}", ppm / 10_000, ppm % 10_000))
+        }),
+        (["write", "ms"], &|design| {
+            let latency = design.write_latency.first().filter(|_| !has_request_table)?;
+            Some(super::figures::short_ms(latency.p50_s))
+        }),
+        ([&assessment.currency, "a year"], &|design| Some(grouped(design.annual_cost))),
+        (["DR", "tier"], &|design| {
+            design
+                .headline
+                .tier
+                .map(|tier| if tier == 0 { "none".to_owned() } else { tier.to_string() })
+        }),
+    ];
+    let requests = if has_request_table { requests(assessment, paint) } else { String::new() };
+    table(assessment, &columns, paint) + &notes(assessment) + &requests
+}
+
+/// What the RTO and uptime columns count.
+fn notes(assessment: &Assessment) -> String {
+    if assessment.no_fault_injected {
+        return String::new();
+    }
+    let mut notes = paragraph("", &level(&assessment.targets));
+    let known = assessment.designs.iter().filter(|one| one.headline.availability_ppm.is_some());
+    if let Some(best) = known.max_by_key(|design| design.headline.availability_ppm) {
+        let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto).is_some());
+        let count = BTreeSet::from_iter(rated.map(|cell| &cell.disaster)).len();
+        let cause = best.main_downtime_cause.as_ref().filter(|_| 1 < count);
+        let text = format!(
+            "Counts only the {} tested{}.",
+            plural(count, "disaster"),
+            cause.map(|name| format!("; the best figure is limited by {name}")).unwrap_or_default()
+        );
+        notes.push_str(&paragraph("* ", &(text + &reload_note(assessment))));
+    }
+    notes
+}
+
+/// A reload can be faster than a restore, so a design that loses its data can have more uptime.
+fn reload_note(assessment: &Assessment) -> String {
+    let loses_all = |design: &&DesignAssessment| {
+        design.classes.iter().any(|class| class.rpo == Figure::PERMANENT)
+    };
+    let (losing, keeping): (Vec<_>, Vec<_>) = assessment.designs.iter().partition(loses_all);
+    let lowest = keeping.iter().filter_map(|design| design.headline.availability_ppm).min();
+    let ahead =
+        losing.iter().filter(|it| lowest.is_some() && lowest < it.headline.availability_ppm);
+    let names = Vec::from_iter(ahead.map(|design| design.architecture.as_str())).join(", ");
+    match names.is_empty() {
+        true => names,
+        false => {
+            format!(" For {names}, it assumes that lost data can be reloaded from its sources.")
+        }
+    }
+}
+
+/// The latency and messages of each design's first service that writes, and first that reads.
+fn requests(assessment: &Assessment, paint: Paint) -> String {
+    let columns: [Column<'_>; 6] = [
+        (["fault-free", "writes to"], &|design| {
+            Some(design.write_latency.first()?.service.clone())
+        }),
+        (["write", "p50 ms"], &|design| Some(ms(design.write_latency.first()?.p50_s))),
+        (["write", "p99 ms"], &|design| Some(ms(design.write_latency.first()?.p99_s))),
+        (["messages", "per write"], &|design| Some(format!("{:.1}", design.messages_per_write?))),
+        (["read", "p50 ms"], &|design| Some(ms(design.read_latency.first()?.p50_s))),
+        (["read", "p99 ms"], &|design| Some(ms(design.read_latency.first()?.p99_s))),
+    ];
+    table(assessment, &columns, paint)
+}
+
+fn legend(assessment: &Assessment, summary: &Summary) -> String {
+    let designs = || assessment.designs.iter();
+    let mut volumes = Vec::from_iter(designs().map(|one| (one.stored_tb, one.changed_tb_per_day)));
+    volumes.dedup();
+    let volumes = match volumes[..] {
+        [(stored, changed)] => format!("{stored} TB, changing by {changed} TB a day"),
+        _ => "each design's own data volume".to_owned(),
+    };
+    let runs = summary.fewest_runs();
+    let limit = assessment.recommendation.as_ref().and_then(|answer| answer.max_runs);
+    let mut text = format!(
+        "{} per case{}. {}RPO is the worst run. Restores assume {volumes}.",
+        super::text::run_range(runs, summary.runs),
+        match limit {
+            Some(limit) => format!(" (--max-runs {limit})"),
+            None if runs < 10 => " (too few to rely on)".to_owned(),
+            None => String::new(),
+        },
+        if assessment.targets.full_recovery { "" } else { "RTO sums the interruptions. " }
+    );
+
+    let named = assessment.recommendation.as_ref().and_then(super::answer::named_design);
+    let shown = designs().filter(|design| named.is_none_or(|name| *name == design.architecture));
+    let times = BTreeSet::from_iter(shown.filter_map(|design| design.protected_again));
+    let (known, open): (Vec<_>, Vec<_>) = times.into_iter().partition(|time| time.s.is_some());
+    let mut range =
+        Vec::from_iter(known.first().into_iter().chain(known.last()).copied().map(figure));
+    range.dedup();
+    if !range.is_empty() {
+        text.push_str(&format!(" Data is protected again after {}.", range.join(" to ")));
+    }
+    if let Some(&worst) = open.last() {
+        let scope = if known.is_empty() { "The" } else { "In some designs, the" };
+        text.push_str(&format!(" {scope} time to restore protection is {}.", figure(worst)));
+    }
+
+    let cells = &assessment.cells;
+    let delays = cells.iter().filter_map(|cell| Some((&cell.disaster, cell.detection_delay_s?)));
+    for (disaster, delay) in BTreeSet::from_iter(delays) {
+        text.push_str(&format!(" Under {disaster}, detection takes {}.", redone_writes(delay)));
+    }
+    if let untested @ 1.. = cells.iter().filter(|cell| cell.status != CellStatus::Assessed).count()
+    {
+        let all = cells.len();
+        text.push_str(&format!(" Not applicable or not injected: {untested} of {all} cases."));
+    }
+    let mut probes = designs().filter_map(|design| design.write_latency.first());
+    if let Some(first) = probes.next()
+        && probes.any(|other| other.service != first.service)
+    {
+        text.push_str(" The write latencies are of different services.");
+    }
+    if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
+        text.push_str(" Dual active: no harm to the clients tested.");
+    }
+    if designs().any(|design| design.headline.tier.is_some()) {
+        text.push_str(" Tiers: GB/T 20988-2007 (superseded), with hadr's own thresholds.");
+    }
+    text
+}
+
+/// The RTO and RPO of each cell that has computed phases or permanent loss.
+pub(super) fn computed_phases(assessment: &Assessment, paint: Paint) -> String {
+    let sections = assessment.designs.iter().map(|design| {
+        let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
+        let rows = cells.flat_map(|cell| {
+            let rto =
+                cell.headline.as_ref().and_then(|one| sum(one.rto.tail, &cell.headline_phases));
+            let rpo = cell.rpo.and_then(|rpo| match rpo {
+                Figure::PERMANENT | Figure::UNBOUNDED => Some(figure(rpo)),
+                _ => sum(rpo, &cell.rpo_phases),
+            });
+            let resynchronisation = cell.resynchronisation_s.map(time);
+            let protection = match cell.protected_again.and_then(|time| time.s) {
+                Some(_) => "protected again after",
+                None => "time to restore protection:",
+            };
+            let texts = [
+                ("RTO", rto),
+                ("RPO", rpo),
+                ("noticed after", cell.detection_delay_s.map(redone_writes)),
+                ("resynchronisation", resynchronisation),
+                (protection, cell.protected_again.map(figure)),
+            ];
+            texts.map(|(label, text)| Some((&*cell.disaster, format!("{label} {}", text?))))
+        });
+        let title = format!("Computed phases of {}", design.architecture);
+        section(&title, &Vec::from_iter(rows.flatten()), paint)
+    });
+    sections.collect()
+}

@@ -1,0 +1,113 @@
+//! Renders each design's annual downtime, data loss, resources and cost as text.
+
+use hadr_campaign::decision::{Choice, Decision};
+use hadr_core::engine::time::SimDuration;
+
+use super::annual::downtime_text;
+use crate::format::paint::{Ink, Paint};
+
+const LEGEND: [&str; 4] = [
+    "Downtime lasts until the full recovery of all services; data loss is the span of lost writes.",
+    "> marks a lower bound. Sites are data centres + witness sites.",
+    "Split brain counts only stale reads and divergence.",
+    "Disaster frequencies and prices are assumptions: see `hadr list prices` and --prices.",
+];
+const DOMINATED: &str = "dominated: another design is better in one measure and no worse in any.";
+
+/// Groups digits with spaces, as in `1 234 567`.
+pub(crate) fn grouped(n: u64) -> String {
+    let digits = n.to_string();
+    let mut text = String::new();
+    for (at, digit) in digits.chars().enumerate() {
+        if 0 < at && (digits.len() - at).is_multiple_of(3) {
+            text.push(' ');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+fn span(span: SimDuration, at_least: bool) -> String {
+    let more = if at_least { "> " } else { "" };
+    format!("{more}{}", downtime_text(span))
+}
+
+/// Describes the mean time between split brains.
+fn split_brain_frequency(choice: &Choice) -> String {
+    match 1_000_000_u64.checked_div(choice.split_brains) {
+        None if choice.split.is_some() => "observed".to_owned(),
+        None => "not observed".to_owned(),
+        Some(0 | 1) => "every year".to_owned(),
+        Some(years) => format!("every {} years", grouped(years)),
+    }
+}
+
+fn row(choice: &Choice) -> [String; 10] {
+    let (bill, lost) = (choice.bill, span(choice.lost, choice.lost_at_least));
+    let witnesses = if 0 < bill.witnesses { format!("+{}", bill.witnesses) } else { String::new() };
+    [
+        choice.architecture.clone(),
+        span(choice.away, choice.away_at_least),
+        if choice.is_audited { lost } else { "not verified".to_owned() },
+        split_brain_frequency(choice),
+        format!("{}{witnesses}", bill.data_centres),
+        bill.copies.to_string(),
+        bill.servers.to_string(),
+        bill.people.to_string(),
+        grouped(bill.a_year),
+        bill.tonnes_co2.to_string(),
+    ]
+}
+
+/// Renders the table and its notes.
+pub(crate) fn decision(decision: &Decision, paint: Paint) -> String {
+    let cost = format!("{}/year", decision.currency);
+    let headers = [
+        "design",
+        "downtime",
+        "data loss",
+        "split brain",
+        "sites",
+        "replicas",
+        "servers",
+        "staff",
+        &cost,
+        "t CO2",
+    ];
+    let rows: Vec<_> = decision.choices.iter().map(row).collect();
+    let width = |at: usize| {
+        let cells = rows.iter().map(|row| row[at].chars().count());
+        cells.chain([headers[at].chars().count()]).max().unwrap_or(0)
+    };
+    let line = |cells: Vec<&str>| {
+        let cells = cells.iter().enumerate().map(|(at, cell)| match (at, width(at)) {
+            (0, width) => format!("  {cell:width$}"),
+            (_, width) => format!("  {cell:>width$}"),
+        });
+        cells.collect::<String>()
+    };
+    let title = "Expected annual downtime, data loss and cost";
+    let mut page = format!("\n{}\n", paint.with(Ink::Strong, title));
+    page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line(headers.to_vec()))));
+    for (choice, row) in decision.choices.iter().zip(&rows) {
+        let mut text = line(row.iter().map(String::as_str).collect());
+        if choice.beaten {
+            text = paint.with(Ink::Faint, &format!("{text}  dominated"));
+        }
+        page.push_str(&format!("{text}\n"));
+    }
+    let dominated = decision.choices.iter().any(|choice| choice.beaten).then_some(DOMINATED);
+    for note in LEGEND.into_iter().chain(dominated) {
+        page.push_str(&format!("  {}\n", paint.with(Ink::Faint, note)));
+    }
+    for (reason, names) in [
+        ("the totals exclude services that some designs lack", &decision.unshared),
+        ("omitted, because no disaster with a frequency was injected", &decision.unstruck),
+    ] {
+        if !names.is_empty() {
+            let text = format!("{reason}: {}", names.join(", "));
+            page.push_str(&format!("  {}\n", paint.with(Ink::Doubt, &text)));
+        }
+    }
+    page
+}

@@ -1,0 +1,141 @@
+//! Formats the figures of an assessment as text.
+
+use hadr_campaign::assessment::{DesignVerdict, Miss, TargetVerdict, Targets};
+use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
+use hadr_measure::service_level::ServiceLevel;
+pub(crate) use hadr_text::{WIDTH, paragraph};
+
+use super::table::duration_text;
+
+/// A duration with two or three significant digits.
+pub(crate) fn time(Seconds(duration): Seconds) -> String {
+    let tenths = |count: u64, unit| format!("{}.{} {unit}", count / 10, count % 10);
+    let text = match duration.as_millis() {
+        _ if duration.is_zero() => "0".to_owned(),
+        0..10 => tenths(duration.as_nanos().div_ceil(100_000), "ms"),
+        ms @ 10..1_000 => format!("{ms} ms"),
+        ms @ 1_000..10_000 => tenths((ms + 50) / 100, "s"),
+        ms @ 10_000..120_000 => format!("{} s", (ms + 500) / 1_000),
+        ms @ 120_000..600_000 => tenths((ms + 3_000) / 6_000, "min"),
+        600_000.. => duration_text(duration),
+    };
+    text.replace(".0 ", " ")
+}
+
+/// A latency in milliseconds with two decimals, without the unit.
+pub(super) fn ms(Seconds(latency): Seconds) -> String {
+    let hundredths = (latency.as_nanos() + 5_000) / 10_000;
+    format!("{}.{:02}", hundredths / 100, hundredths % 100)
+}
+
+/// Milliseconds, with one decimal below ten.
+pub(super) fn short_ms(Seconds(latency): Seconds) -> String {
+    match (latency.as_nanos() + 50_000) / 100_000 {
+        tenths @ 0..100 => format!("{}.{}", tenths / 10, tenths % 10),
+        _ => ((latency.as_nanos() + 500_000) / 1_000_000).to_string(),
+    }
+}
+
+pub(crate) fn figure(figure: Figure) -> String {
+    match figure {
+        Figure::NO_WRITES => "n/a".to_owned(),
+        Figure::PERMANENT => "permanent".to_owned(),
+        Figure::UNBOUNDED => "unbounded".to_owned(),
+        Figure { kind: FigureKind::Below, s: Some(bound), .. } => format!("< {}", time(bound)),
+        Figure { s, .. } => s.map_or("unknown".to_owned(), time),
+    }
+}
+
+/// For example `3.4 d = simulated 3 h + provisioning 24 h + restore 2.3 d`. `None` unless a phase
+/// is computed.
+pub(crate) fn sum(total: Figure, phases: &[LabelledPhase]) -> Option<String> {
+    let (computed, simulated): (Vec<_>, Vec<_>) = phases.iter().partition(|phase| phase.computed);
+    let simulated = simulated.iter().map(|phase| phase.s.0).reduce(|sum, next| sum + next);
+    let mut terms =
+        Vec::from_iter(simulated.map(|sum| format!("simulated {}", time(Seconds(sum)))));
+    for phase in &computed {
+        let name = phase.name.replace("copy-interval", "rest of copy interval").replace('-', " ");
+        terms.push(format!("{name} {}", time(phase.s)));
+    }
+    (!computed.is_empty()).then(|| format!("{} = {}", figure(total), terms.join(" + ")))
+}
+
+/// The time for which corruption goes unnoticed, and what it means.
+pub(crate) fn redone_writes(delay: Seconds) -> String {
+    format!("{}, whose writes must be redone (in neither RTO nor RPO)", time(delay))
+}
+
+/// For example `RTO 30 min (site: 4 h) and RPO 5 min`.
+pub fn targets(targets: &Targets) -> String {
+    let both = [
+        ("RTO", targets.rto_s, targets.rto_by_class),
+        ("RPO", targets.rpo_s, targets.rpo_by_class),
+    ];
+    let set = both.into_iter().filter_map(|(name, bare, by_class)| {
+        let own = by_class.iter().map(|(class, target)| (class.name(), time(target)));
+        let own = (!by_class.is_empty()).then(|| format!("({})", grouped_by_text(own)));
+        let parts = Vec::from_iter(bare.map(time).into_iter().chain(own));
+        (!parts.is_empty()).then(|| format!("{name} {}", parts.join(" ")))
+    });
+    Vec::from_iter(set).join(" and ")
+}
+
+/// States in one line what the headline RTO measures.
+pub(crate) fn level(targets: &Targets) -> String {
+    match targets.full_recovery {
+        true => "RTO is the time to full recovery: no request fails or is slow.".to_owned(),
+        false => format!("RTO level: {}.", ServiceLevel::DEFINITION),
+    }
+}
+
+/// Joins labelled texts, and lists the labels of equal texts together: `site, region: text`.
+pub(super) fn grouped_by_text<'a>(items: impl Iterator<Item = (&'a str, String)>) -> String {
+    let mut groups: Vec<(Vec<&str>, String)> = Vec::new();
+    for (label, text) in items {
+        match groups.iter_mut().find(|(_, known)| *known == text) {
+            Some((labels, _)) => labels.push(label),
+            None => groups.push((vec![label], text)),
+        }
+    }
+    let groups = groups.iter().map(|(labels, text)| format!("{}: {text}", labels.join(", ")));
+    Vec::from_iter(groups).join("; ")
+}
+
+fn miss(miss: &Miss) -> String {
+    let Some(value) = miss.value else {
+        return miss.text.clone().unwrap_or_else(|| "not tested".to_owned());
+    };
+    let result = format!("{} {}", miss.measure.to_uppercase(), figure(value));
+    let is_over_anyway = value == Figure::UNKNOWN && TargetVerdict::Unknown < miss.verdict;
+    if miss.permanent_loss {
+        "permanent loss".to_owned()
+    } else if value == Figure::NO_WRITES {
+        "RPO not measured".to_owned()
+    } else if miss.lasts_whole_fault {
+        "down until the fault ends".to_owned()
+    } else if miss.verdict.is_provisional() && miss.runs_over < miss.runs || is_over_anyway {
+        format!("{result} ({}/{} runs over)", miss.runs_over, miss.runs)
+    } else {
+        result
+    }
+}
+
+/// Everything that keeps a design from an overall pass.
+pub fn shortfalls(design: &DesignVerdict) -> String {
+    let untested = design.untested_services.join(", ");
+    let untested = (!untested.is_empty()).then(|| format!("not tested: {untested}"));
+    let missed = (!design.misses.is_empty()).then(|| misses(design.misses.iter()));
+    Vec::from_iter(missed.into_iter().chain(untested)).join("; ")
+}
+
+/// What a design misses in each class.
+pub fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
+    let misses = Vec::from_iter(misses);
+    grouped_by_text(misses.chunk_by(|one, next| one.class == next.class).map(|class| {
+        let mut texts = Vec::from_iter(class.iter().map(|one| miss(one)));
+        // An objective may be missed under many disasters of a class.
+        let mut seen = std::collections::BTreeSet::new();
+        texts.retain(|text| seen.insert(text.split(": ").next().map(str::to_owned)));
+        (class[0].class.name(), texts.join(", "))
+    }))
+}

@@ -1,0 +1,365 @@
+//! Renders `summary.json` (`hadr.compare/1`) and `manifest.json` (`hadr.manifest/1`).
+//!
+//! Keys are sorted, and there are no wall-clock times or host names, so the output is reproducible.
+
+use std::collections::BTreeMap;
+
+use hadr_campaign::assessment::{Assessment, Evaluation};
+use hadr_campaign::compare::Comparison;
+use hadr_campaign::decision::Decision;
+use hadr_campaign::level::level;
+use hadr_campaign::recovery::Figure;
+use hadr_campaign::summary::{
+    CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
+    Summary,
+};
+use hadr_campaign::year::Year;
+use hadr_core::engine::time::SimDuration;
+use serde_json::{Map, Value, json};
+
+use crate::format::decimal::{maybe, ratio, seconds, signed};
+use crate::run::json::hex;
+
+/// `summary.json`: the statistics and their assessment.
+pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
+    let mut document = summary(statistics);
+    for (at, (cell, assessed)) in statistics.cells.iter().zip(&assessment.cells).enumerate() {
+        if assessed.rto == Some(Figure::UNKNOWN) || assessed.rpo == Some(Figure::PERMANENT) {
+            document["cells"][at]["level"] = Value::Null;
+        }
+        for service in cell.services.iter().filter(|_| assessed.loss_within_target) {
+            let severity = service.by_time().name().into();
+            document["cells"][at]["services"][&service.name]["severity"] = severity;
+        }
+    }
+    document["planes"] = json!(super::planes::rows(assessment));
+    document["assessment"] = json!(assessment);
+    document
+}
+
+/// Like [`document`], with the statistics at the service level.
+pub fn of_evaluation(evaluation: &Evaluation) -> Value {
+    let mut document = document(&evaluation.summary, &evaluation.assessment);
+    for (at, cell) in evaluation.service_summary.cells.iter().enumerate() {
+        for service in &cell.services {
+            let entry = &mut document["cells"][at]["services"][&service.name];
+            entry["service_downtime"] = spread(&service.rto, finite);
+            entry["service_noticed"] = share(&service.noticed);
+            entry["service_censored"] = service.censored.into();
+        }
+    }
+    document["service_years"] = evaluation.service_summary.years.iter().map(year).collect();
+
+    for design in &evaluation.assessment.designs {
+        for (key, ppm) in [
+            ("years", design.availability_ppm),
+            ("service_years", design.headline.availability_ppm),
+        ] {
+            let years =
+                document[key].as_array_mut().filter(|_| ppm.is_none()).into_iter().flatten();
+            for year in years.filter(|year| year["architecture"] == design.architecture) {
+                year["available_ppm"] = Value::Null;
+            }
+        }
+    }
+    document
+}
+
+/// Adds the `requested` mode, and the mode in which each cell ran.
+pub fn with_modes(mut document: Value, requested: &str, cells: &[Option<String>]) -> Value {
+    document["mode"] = json!(requested);
+    for (at, mode) in cells.iter().enumerate() {
+        document["cells"][at]["mode"] = json!(mode);
+    }
+    document
+}
+
+pub(crate) const fn finite(rto: Rto) -> Option<SimDuration> {
+    match rto {
+        Rto::Lasted(span) => Some(span),
+        Rto::LongerThan(_) => None,
+    }
+}
+
+/// `summary.json` without its `assessment`.
+pub fn summary(summary: &Summary) -> Value {
+    json!({
+        "schema": "hadr.compare/1",
+        "seed": summary.root,
+        "runs": summary.runs,
+        "cells": summary.cells.iter().map(cell).collect::<Vec<_>>(),
+        "years": summary.years.iter().map(year).collect::<Vec<_>>(),
+        "decision": summary.decision.as_ref().map(decision),
+        "paired": summary.paired.iter().map(paired).collect::<Vec<_>>(),
+    })
+}
+
+/// `manifest.json`: the seeds and digests that `hadr replay` needs to verify a comparison.
+pub fn manifest(
+    comparison: &Comparison,
+    models: &BTreeMap<String, String>,
+    reproduce: &str,
+) -> Value {
+    let plan = &comparison.plan;
+    let cells = plan.cells.iter().zip(&comparison.records).map(|(cell, records)| {
+        let runs = records.iter().map(|record| {
+            json!({
+                "seed": record.seed,
+                "digest": hex(record.digest),
+                "history_digest": hex(record.history_digest),
+            })
+        });
+        json!({
+            "architecture": cell.architecture,
+            "disaster": cell.disaster,
+            "scenario_hash": cell.scenario.as_ref().ok().map(|hash| hex(*hash)),
+            "runs": runs.collect::<Vec<_>>(),
+        })
+    });
+    json!({
+        "schema": "hadr.manifest/1",
+        "version": env!("CARGO_PKG_VERSION"),
+        "models": models,
+        "seed": plan.root,
+        "runs": plan.runs,
+        "cells": cells.collect::<Vec<_>>(),
+        "digest_of_digests": hex(comparison.digest_of_digests()),
+        "reproduce": reproduce,
+    })
+}
+
+fn year(year: &Year) -> Value {
+    json!({
+        "architecture": year.architecture,
+        "service": year.service,
+        "away_s": seconds(year.away),
+        "give_or_take_s": seconds(year.give_or_take),
+        "away_in_a_bad_year_s": seconds(year.away_in_a_bad_year),
+        "at_least": year.at_least,
+        "available_ppm": year.available_ppm(),
+        "mostly": year.mostly,
+        "lost_s": seconds(year.lost),
+        "lost_at_least": year.lost_at_least,
+        "audited": year.is_audited,
+    })
+}
+
+fn decision(decision: &Decision) -> Value {
+    let choices = decision.choices.iter().map(|choice| {
+        let bill = choice.bill;
+        json!({
+            "architecture": choice.architecture,
+            "away_s": seconds(choice.away),
+            "away_at_least": choice.away_at_least,
+            "lost_s": seconds(choice.lost),
+            "lost_at_least": choice.lost_at_least,
+            "audited": choice.is_audited,
+            "split_brains_in_a_million_years": choice.split_brains,
+            "split_brain_mostly": choice.split.as_ref().map(|split| {
+                json!({ "disaster": split.disaster, "resource": split.resource,
+                        "unrated": split.unrated })
+            }),
+            "data_centres": bill.data_centres,
+            "witnesses": bill.witnesses,
+            "servers": bill.servers,
+            "people": bill.people,
+            "copies": bill.copies,
+            "cost": bill.a_year,
+            "mwh": bill.mwh,
+            "tonnes_co2": bill.tonnes_co2,
+            "line_carries_percent": bill.line_carries_percent,
+            "beaten": choice.beaten,
+        })
+    });
+    let advice = decision.advice.iter().map(|recommendation| {
+        json!({
+            "why": recommendation.why.name(),
+            "architecture": recommendation.architecture,
+            "mostly": recommendation.mostly,
+            "look": recommendation.look,
+            "stays_away": recommendation.stays_away.iter().map(|(service, disaster)| {
+                json!({ "service": service, "disaster": disaster })
+            }).collect::<Vec<_>>(),
+            "loses": recommendation.loses,
+            "spared": recommendation.spared,
+            "unrated": recommendation.unrated,
+            "unless": recommendation.unless.as_ref().map(|unless| json!({
+                "disaster": unless.disaster,
+                "rarer": unless.rarer,
+                "factor_tenths": unless.tenths,
+                "architecture": unless.architecture,
+            })),
+            "lead": recommendation.lead.as_ref().map(|lead| json!({
+                "over": lead.over,
+                "by_s": seconds(lead.by),
+                "give_or_take_s": maybe(lead.give_or_take),
+                "may_be_chance": lead.may_be_chance(),
+            })),
+        })
+    });
+    json!({
+        "currency": decision.currency,
+        "choices": choices.collect::<Vec<_>>(),
+        "advice": advice.collect::<Vec<_>>(),
+        "unshared": decision.unshared,
+        "unstruck": decision.unstruck,
+        "no_objectives": decision.no_objectives,
+        "split_brain_unseen_at_most": ratio(decision.unseen()),
+    })
+}
+
+pub(crate) fn cell(cell: &CellSummary) -> Value {
+    let services: Map<_, _> =
+        cell.services.iter().map(|one| (one.name.clone(), service(one))).collect();
+    let split_brain: Map<_, _> = cell
+        .split_brain
+        .iter()
+        .map(|one| {
+            let grades = one.grades.iter().map(share).collect::<Vec<_>>();
+            let severity = one.severity().map(|severity| severity.name());
+            let resource = json!({
+                "grades": grades, "severity": severity, "shown_by_seed": one.shown_by,
+                "services": one.services, "dual_belief_max_s": seconds(one.dual_belief_most),
+                "dual_belief_censored": one.dual_is_open,
+            });
+            (one.resource.clone(), resource)
+        })
+        .collect();
+    json!({
+        "architecture": cell.architecture,
+        "disaster": cell.disaster,
+        "not_applicable": cell.not_applicable,
+        "level": level(cell),
+        "services": services,
+        "split_brain": split_brain,
+        "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({
+            "property": property, "runs": runs, "shown_by_seed": seed,
+        })).collect::<Vec<_>>(),
+        "objectives_missed":
+            cell.missed.iter().map(|violation| &violation.claim).collect::<Vec<_>>(),
+        "objectives_open": cell.undecided.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        "unharmed_runs": cell.unharmed,
+        "verdicts": {
+            "passed": cell.passed,
+            "violated": cell.violated,
+            "inconclusive": cell.inconclusive,
+        },
+    })
+}
+
+fn service(service: &ServiceSummary) -> Value {
+    let shown_by = service.shown_by;
+    json!({
+        "severity": service.severity().name(),
+        "shown_by_seed": {
+            "p50": shown_by.p50,
+            "p95": shown_by.p95,
+            "max": shown_by.max,
+            "lost": shown_by.lost,
+        },
+        "runs": service.runs,
+        "censored": service.censored,
+        "fitful": service.fitful,
+        "partial": service.partial,
+        "noticed": share(&service.noticed),
+        "rto": spread(&service.rto, finite),
+        "rpo": spread(&service.rpo, |rpo| match rpo {
+            Rpo::Lost(age) => Some(age),
+            Rpo::NotAudited => None,
+        }),
+        "rpo_at_least": service.rpo_at_least,
+        "rpo_censored": service.rpo_censored,
+        "lost": share(&service.lost),
+        "lost_acked_max": service.lost_most,
+        "half_there_runs": service.halved,
+        "half_there_max": service.halves_most,
+        "phases": service.phases.iter().map(|(name, mean)| json!({
+            "name": name,
+            "mean_s": seconds(*mean),
+        })).collect::<Vec<_>>(),
+    })
+}
+
+pub(crate) fn share(share: &Share) -> Value {
+    json!({
+        "events": share.events,
+        "of": share.of,
+        "lower": ratio(share.lower),
+        "upper": ratio(share.upper),
+    })
+}
+
+/// A censored value is `null` with its flag set. A quantile with too few runs is `null`.
+pub(crate) fn spread<T: Copy + Ord>(
+    spread: &Spread<T>,
+    span: fn(T) -> Option<SimDuration>,
+) -> Value {
+    let value = |at: T| span(at).map_or(Value::Null, seconds);
+    let quantile = |quantile: &Option<Quantile<T>>| {
+        quantile.as_ref().map(|quantile| {
+            json!({
+                "s": value(quantile.at),
+                "censored": span(quantile.at).is_none(),
+                "lower_s": value(quantile.lower),
+                "lower_censored": span(quantile.lower).is_none(),
+                "upper_s": value(quantile.upper),
+                "upper_censored": span(quantile.upper).is_none(),
+            })
+        })
+    };
+    json!({
+        "p50": quantile(&spread.p50),
+        "p95": quantile(&spread.p95),
+        "p99": quantile(&spread.p99),
+        "max": spread.max.map(|max| json!({
+            "s": value(max),
+            "censored": span(max).is_none(),
+            "exceeded_at_most": ratio(spread.beyond_max),
+        })),
+    })
+}
+
+fn paired(pair: &PairSummary) -> Value {
+    let difference = |difference: Difference| match difference {
+        Difference::Shorter => json!("shorter"),
+        Difference::By(ns) => signed(ns),
+        Difference::Longer => json!("longer"),
+    };
+    let rto = &pair.rto;
+    json!({
+        "disaster": pair.disaster,
+        "service": pair.service,
+        "first": pair.first,
+        "second": pair.second,
+        "pairs": rto.pairs,
+        "neither_returned": rto.neither,
+        "rto_difference_median_s": rto.median.map(difference),
+        "rto_difference_interval_s": rto.interval.map(|(lower, upper)| {
+            vec![difference(lower), difference(upper)]
+        }),
+        "second_shorter": share(&rto.shorter),
+        "second_longer": share(&rto.longer),
+        "variance_reduction": rto.variance_reduction.map(ratio),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use expect_test::expect_file;
+    use hadr_campaign::sample;
+    use hadr_campaign::summary::summarize;
+
+    use super::*;
+    use crate::pretty;
+
+    #[test]
+    fn summary_and_manifest_match_golden_files() {
+        let comparison = sample::comparison(7);
+        let text = pretty(&super::summary(&summarize(&comparison)));
+        expect_file!["../golden/summary.json"].assert_eq(&text);
+        let models = [("hdfs", "1"), ("zookeeper", "1")];
+        let models = models.map(|(name, version)| (name.to_owned(), version.to_owned())).into();
+        let text = pretty(&manifest(&comparison, &models, "hadr compare --runs 7"));
+        expect_file!["../golden/manifest.json"].assert_eq(&text);
+    }
+}

@@ -1,0 +1,20 @@
+//! Output of `hadr compare`.
+
+mod annotate;
+pub(super) mod annual;
+pub mod answer;
+mod brief;
+pub(super) mod conclusion;
+pub(super) mod decision;
+pub mod figures;
+mod impact;
+pub mod json;
+pub mod overview;
+pub mod page;
+mod phase_columns;
+pub mod planes;
+mod planes_text;
+pub(super) mod risks;
+pub mod runs_csv;
+pub mod table;
+pub mod text;

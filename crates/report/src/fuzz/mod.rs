@@ -1,0 +1,7 @@
+//! Output of `hadr fuzz`.
+
+pub mod causes;
+pub mod json;
+pub mod runbook;
+pub mod scores;
+pub mod text;

@@ -1,0 +1,134 @@
+//! Renders the coverage and findings of a fuzzing campaign as text.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write;
+
+use hadr_campaign::control::Coincidence;
+use hadr_campaign::fuzz::FuzzReport;
+use hadr_runner::coverage::FaultPhase;
+use hadr_scenario::aliases::standard_name;
+
+use crate::format::decimal::rounded;
+use crate::format::labels::display_label;
+use crate::format::paint::{Ink, Paint};
+use crate::run::text::plural;
+
+/// The column for the recovery phase in which a fault was injected.
+pub(crate) fn phase(hit: &FaultPhase) -> &'static str {
+    match (hit.first, hit.after) {
+        (true, _) => "first",
+        (false, None) => "before any",
+        (false, Some(phase)) => phase,
+    }
+}
+
+/// Renders injection counts by fault kind and recovery phase.
+pub fn table(campaign: &FuzzReport) -> String {
+    let mut cells: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    for (hit, count) in &campaign.hits {
+        *cells.entry((hit.kind, phase(hit))).or_default() += count;
+    }
+    let mut phases = vec!["first", "before any"];
+    let named: BTreeSet<&str> = cells.keys().map(|(_, phase)| *phase).collect();
+    phases.extend(named.into_iter().filter(|phase| !["first", "before any"].contains(phase)));
+    let kinds: BTreeSet<&str> =
+        cells.keys().map(|(kind, _)| *kind).chain(campaign.missed.keys().copied()).collect();
+    let width = kinds.iter().map(|kind| standard_name("faults", kind).len()).fold(12, usize::max);
+    let headings = Vec::from_iter(phases.iter().map(|phase| match *phase {
+        "first" => "first fault".into(),
+        "before any" => "before any phase".into(),
+        phase => display_label(phase),
+    }));
+    let mut out = format!("{:<width$}", "fault");
+    for heading in &headings {
+        let _ = write!(out, "  {heading:>7}");
+    }
+    out.push_str("  not injected\n");
+    for kind in kinds {
+        let _ = write!(out, "{:<width$}", standard_name("faults", kind));
+        for (phase, heading) in phases.iter().zip(&headings) {
+            let count = cells.get(&(kind, phase)).copied().unwrap_or_default();
+            let _ = write!(out, "  {count:>width$}", width = heading.len().max(7));
+        }
+        let skipped = campaign.missed.get(kind).copied().unwrap_or_default();
+        let _ = writeln!(out, "  {skipped:>12}");
+    }
+    out
+}
+
+/// Renders the full report.
+pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
+    let verdict = if campaign.found.is_empty() { "no violations found\n" } else { "" };
+    statistics(campaign, paint) + verdict
+}
+
+/// Renders the coverage and the violated properties.
+pub fn statistics(campaign: &FuzzReport, paint: Paint) -> String {
+    totals(campaign) + &coverage(campaign) + &violated(campaign, paint)
+}
+
+/// Like [`statistics`], without the tables that would bury a finding.
+pub fn without_tables(campaign: &FuzzReport, paint: Paint) -> String {
+    totals(campaign) + &violated(campaign, paint)
+}
+
+fn totals(campaign: &FuzzReport) -> String {
+    let mut out = String::new();
+    let simulated = rounded(campaign.simulated);
+    let _ = writeln!(
+        out,
+        "{}, {simulated} s simulated, {} events, {} distinct behaviours",
+        plural(campaign.runs, "run"),
+        campaign.events,
+        campaign.features
+    );
+    let incomplete = [
+        (campaign.given_up, "aborted at the event limit"),
+        (campaign.unchecked, "reached a checker's limit"),
+        (campaign.unaudited, "could not read back every write"),
+        (campaign.undecided, "reached run.horizon with a liveness check pending"),
+        (campaign.excused, "also failed without the injected bugs (not counted)"),
+    ];
+    for (runs, what) in incomplete.into_iter().filter(|(runs, _)| 0 < *runs) {
+        let _ = writeln!(out, "{runs} of them {what}");
+    }
+    out
+}
+
+fn coverage(campaign: &FuzzReport) -> String {
+    let mut out =
+        "\nFaults injected, by timing (a phase name means after that phase of a recovery):\n"
+            .to_string();
+    out.push_str(&table(campaign));
+    out.push_str("\nRuns in which each event of interest occurred:\n");
+    for (goal, runs) in campaign.goals() {
+        let _ = writeln!(out, "{:<16}{runs:>7}", goal.trim_start_matches("sometimes/"));
+    }
+    out + "\n"
+}
+
+fn violated(campaign: &FuzzReport, paint: Paint) -> String {
+    let mut out = String::new();
+    for found in &campaign.found {
+        let property = paint.with(Ink::Strong, found.violation.property);
+        let runs = campaign.violating.get(found.violation.property).copied().unwrap_or_default();
+        let runs = plural(runs, "run");
+        let _ = writeln!(out, "{property}: violated in {runs}, first in run {}", found.run);
+        let _ = writeln!(out, "  before minimization: {}", found.violation.claim);
+    }
+    out
+}
+
+/// Explains why a finding is not attributed to the injected bugs.
+pub fn coincidence(Coincidence { honest, planted }: &Coincidence) -> String {
+    format!(
+        "The injected bug may not be the cause: of {} other seeds, {} fail without it and {} \
+         with it.",
+        honest.of, honest.seen, planted.seen
+    )
+}
+
+/// Appends a caveat to a finding's message if the injected bugs may not be its cause.
+pub fn with_caveat(message: &str, caveat: Option<Coincidence>) -> String {
+    caveat.map_or(message.to_string(), |both| format!("{message}. {}", coincidence(&both)))
+}

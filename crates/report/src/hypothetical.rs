@@ -1,0 +1,113 @@
+//! Labels the results of designs that no released software has.
+//!
+//! Tables and plots mark their names. Data files keep the names, which identify the designs.
+
+use std::collections::BTreeSet;
+
+use hadr_campaign::assessment::Assessment;
+use hadr_campaign::summary::Summary;
+use hadr_core::model::Registry;
+use hadr_runner::is_hypothetical;
+use hadr_scenario::Scenario;
+use hadr_systems::warnings::{HYPOTHETICAL, HYPOTHETICAL_NOTE};
+use serde_json::{Value, json};
+
+use super::ci::TestResult;
+use super::format::paint::{Ink, Paint};
+
+const MARK: char = '†';
+
+/// The hypothetical designs of a result, by name. Without any, the methods change nothing.
+#[derive(Default)]
+pub struct Hypothetical(BTreeSet<String>);
+
+impl Hypothetical {
+    pub fn of(design: &Scenario, registry: &Registry) -> Hypothetical {
+        Hypothetical::among([(design.name.as_str(), design)], registry)
+    }
+
+    pub(crate) fn among<'a>(
+        designs: impl IntoIterator<Item = (&'a str, &'a Scenario)>,
+        registry: &Registry,
+    ) -> Hypothetical {
+        let found = designs.into_iter().filter(|(_, design)| is_hypothetical(design, registry));
+        Hypothetical(found.map(|(name, _)| name.to_string()).collect())
+    }
+
+    pub fn of_assessment(assessment: &Assessment) -> Hypothetical {
+        let found = assessment.designs.iter().filter(|design| design.hypothetical);
+        Hypothetical(found.map(|design| design.architecture.clone()).collect())
+    }
+
+    /// Whether the design is hypothetical, or `None` if no design is.
+    pub(crate) fn flag(&self, design: &str) -> Option<bool> {
+        self.note().map(|_| self.0.contains(design))
+    }
+
+    pub fn note(&self) -> Option<&'static str> {
+        (!self.0.is_empty()).then_some(HYPOTHETICAL_NOTE)
+    }
+
+    /// The line for a result of one design.
+    pub fn warning(&self, paint: Paint) -> Option<String> {
+        Some(paint.with(Ink::Doubt, &format!("warning: {}", self.note()?)))
+    }
+
+    /// The line that explains marked names.
+    pub fn footnote(&self, paint: Paint) -> Option<String> {
+        Some(paint.with(Ink::Doubt, &format!("{MARK} {}", self.note()?)))
+    }
+
+    fn mark<'a>(&self, names: impl Iterator<Item = &'a mut String>) {
+        names.filter(|name| self.0.contains(*name)).for_each(|name| name.push(MARK));
+    }
+
+    pub fn marked_summary(&self, summary: &Summary) -> Summary {
+        let mut marked = summary.clone();
+        self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
+        self.mark(marked.years.iter_mut().map(|year| &mut year.architecture));
+        self.mark(marked.paired.iter_mut().flat_map(|pair| [&mut pair.first, &mut pair.second]));
+        let choices = marked.decision.iter_mut().flat_map(|decision| &mut decision.choices);
+        self.mark(choices.map(|choice| &mut choice.architecture));
+        marked
+    }
+
+    pub fn marked_assessment(&self, assessment: &Assessment) -> Assessment {
+        let mut marked = assessment.clone();
+        self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
+        self.mark(marked.designs.iter_mut().map(|design| &mut design.architecture));
+        let verdicts = marked.recommendation.iter_mut().flat_map(|answer| &mut answer.designs);
+        self.mark(verdicts.map(|verdict| &mut verdict.architecture));
+        marked
+    }
+
+    /// Adds `warnings` to the JSON object of one design.
+    pub fn label_json(&self, mut document: Value) -> Value {
+        if let Some(note) = self.note() {
+            document["warnings"] = json!([{ "kind": HYPOTHETICAL, "message": note }]);
+        }
+        document
+    }
+
+    /// Labels the CI results of one design.
+    pub fn label_results(&self, mut results: Vec<TestResult>) -> Vec<TestResult> {
+        results.iter_mut().filter(|_| self.note().is_some()).for_each(label_result);
+        results
+    }
+
+    /// Adds a line of text below a plot.
+    pub fn label_plot(&self, svg: String) -> String {
+        let note = if svg.contains(MARK) {
+            self.footnote(Paint::PLAIN)
+        } else {
+            self.warning(Paint::PLAIN)
+        };
+        note.and_then(|note| super::plots::with_caption(&svg, &note)).unwrap_or(svg)
+    }
+}
+
+/// JUnit shows only the name of a passed test, and SARIF only the message.
+pub fn label_result(result: &mut TestResult) {
+    result.name = format!("{} ({HYPOTHETICAL})", result.name);
+    result.claim = format!("{} ({HYPOTHETICAL_NOTE})", result.claim);
+}

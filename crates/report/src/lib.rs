@@ -1,0 +1,34 @@
+//! Formats finished results as text, JSON, CSV, HTML and SVG.
+//!
+//! Reports neither recompute measurements nor access files.
+#![expect(clippy::float_arithmetic, reason = "computes plot coordinates and percentages")]
+
+pub mod assess;
+pub mod caveats;
+pub mod check;
+pub mod ci;
+pub mod command_line;
+pub mod compare;
+mod compat;
+pub mod format;
+pub mod fuzz;
+pub mod hypothetical;
+pub(crate) mod jobs;
+mod machines;
+pub mod plan;
+pub mod plan_stamp;
+pub mod plots;
+pub mod run;
+pub mod run_recovery;
+pub(crate) mod service_level;
+pub mod shard;
+pub mod sweep;
+pub mod trace;
+pub mod validate;
+pub mod versions;
+pub mod years;
+
+/// Formats JSON with two-space indentation, sorted keys and a trailing newline.
+pub fn pretty(value: &serde_json::Value) -> String {
+    format!("{value:#}\n")
+}

@@ -1,0 +1,53 @@
+//! The results of a plan for CI systems: one for each application.
+
+use hadr_campaign::assessment::TargetVerdict;
+use hadr_plan::outcome::Status;
+
+use super::{Report, wording};
+use crate::ci::TestResult;
+use crate::compare::figures::figure;
+
+pub fn results(report: &Report<'_>) -> Vec<TestResult> {
+    let result = |name: &str, line: usize, property: Option<&str>, claim: String| TestResult {
+        name: name.to_owned(),
+        file: report.title.to_owned(),
+        line,
+        property: property.map(str::to_owned),
+        claim,
+        reproduce: report.reproduce.clone(),
+        fingerprint: format!("{:016x}", hadr_core::engine::digest::hash(name.as_bytes())),
+    };
+    let outcome = report.outcome;
+    let Some(plan) = &outcome.plan else {
+        let (property, reasons) = match outcome.status {
+            Status::Undecided => {
+                let open = outcome.rejected.iter().filter(|it| it.verdict != TargetVerdict::Missed);
+                (
+                    TestResult::INCONCLUSIVE,
+                    Vec::from_iter(open.map(|it| wording::rejection(it) + ".")),
+                )
+            }
+            Status::Infeasible | Status::Planned => {
+                ("objective/targets", wording::conflicts(outcome))
+            }
+        };
+        let claim =
+            format!("No option searched is shown to meet the targets. {}", reasons.join(" "));
+        return vec![result("plan", 1, Some(property), claim)];
+    };
+
+    let doubt = if plan.verdict.is_provisional() { " (provisional)" } else { "" };
+    Vec::from_iter(plan.applications.iter().map(|application| {
+        let figures =
+            super::text::worst_by_targets(application).into_iter().map(|(classes, [rto, rpo])| {
+                format!(
+                    "; {}: RTO {}, RPO {}",
+                    wording::classes(&classes),
+                    figure(rto.figure),
+                    figure(rpo.figure)
+                )
+            });
+        let claim = format!("{}{}{doubt}", wording::build(application), String::from_iter(figures));
+        result(&application.name, application.line, None, claim)
+    }))
+}

@@ -1,0 +1,294 @@
+//! The plan on one screen.
+
+use std::path::Path;
+
+use hadr_campaign::assessment::TargetVerdict;
+use hadr_campaign::recovery::{FailureClass, FigureKind};
+use hadr_plan::outcome::{ApplicationPlan, Basis, DisasterResult, Measured, Outcome, Plan, Status};
+
+use super::wording::{self, exact, money, number};
+use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
+use crate::compare::decision::grouped;
+use crate::compare::figures::{figure, paragraph, time};
+use crate::format::columns::table;
+use crate::format::paint::{Ink, Paint};
+
+/// The report has those that do not fit.
+const APPLICATIONS_MAX: usize = 6;
+const ITEMS_MAX: usize = 4;
+const NAME_CHARS_MAX: usize = 18;
+
+struct Screen<'a> {
+    outcome: &'a Outcome,
+    paint: Paint,
+    text: String,
+}
+
+pub fn screen(report: &Report<'_>, folder: &Path, paint: Paint) -> String {
+    let outcome = report.outcome;
+    let mut screen = Screen { outcome, paint, text: String::new() };
+    screen.answer();
+    if let Some(plan) = report.shown() {
+        screen.build(plan);
+        screen.figures(plan);
+        screen.section(
+            "Remaining risks",
+            plan.risks.iter().map(|risk| wording::risk(risk, plan, outcome)),
+        );
+    }
+    if let Some(plan) = &outcome.plan {
+        let first = plan.costliest_targets.first().map(|saving| wording::saving(saving, outcome));
+        let none = "No application's target raises the cost by itself.".to_owned();
+        screen.section("Costliest target", [first.unwrap_or(none)].into_iter());
+    }
+
+    let files = match report.shown() {
+        Some(_) => format!(", {RUNBOOK_FILE} and {SCENARIO_FOLDER}/"),
+        None => String::new(),
+    };
+    format!(
+        "{}\nreport: {}/{PAGE_FILE}{files}\nreproduce: {}",
+        screen.text,
+        folder.display(),
+        report.reproduce
+    )
+}
+
+fn label(name: &str) -> String {
+    match name.chars().count() <= NAME_CHARS_MAX {
+        true => name.to_owned(),
+        false => name.chars().take(NAME_CHARS_MAX - 1).chain(['…']).collect(),
+    }
+}
+
+/// The percentages that are simulated, computed and assumed.
+fn basis(measured: &Measured) -> String {
+    let parts = [Basis::Simulated, Basis::Computed, Basis::Assumed]
+        .map(|it| u128::from(measured.time_of(it).0.as_nanos()));
+    let total: u128 = parts.iter().sum();
+    let share = |part: u128| match (200 * part + total) / (2 * total) {
+        0 if 0 < part => "<1".to_owned(),
+        100 if part < total => "99".to_owned(),
+        percent => percent.to_string(),
+    };
+    match total {
+        0 if measured.figure.s.is_some() => "100/0/0".to_owned(),
+        0 => String::new(),
+        _ => parts.map(share).join("/"),
+    }
+}
+
+/// The worst figures among the classes that have the same targets.
+pub(super) fn worst_by_targets(
+    application: &ApplicationPlan,
+) -> Vec<(Vec<FailureClass>, [&Measured; 2])> {
+    let targets = |result: &DisasterResult| {
+        (result.rto.target_s, result.rpo.target_s, result.class == FailureClass::Logical)
+    };
+    let mut groups: Vec<(_, Vec<FailureClass>, [&Measured; 2])> = Vec::new();
+    for result in
+        application.results.iter().filter(|it| it.rto.target_s.or(it.rpo.target_s).is_some())
+    {
+        let own = [&result.rto, &result.rpo];
+        match groups.iter_mut().find(|group| group.0 == targets(result)) {
+            None => groups.push((targets(result), vec![result.class], own)),
+            Some((_, classes, worst)) => {
+                classes.extend((!classes.contains(&result.class)).then_some(result.class));
+                *worst = [0, 1].map(|at| std::cmp::max_by_key(worst[at], own[at], |it| it.figure));
+            }
+        }
+    }
+    groups.into_iter().map(|(_, classes, worst)| (classes, worst)).collect()
+}
+
+impl Screen<'_> {
+    fn line(&mut self, ink: Option<Ink>, prefix: &str, text: &str) {
+        for line in paragraph(prefix, text).lines() {
+            self.text += &ink.map_or_else(|| line.to_owned(), |ink| self.paint.with(ink, line));
+            self.text.push('\n');
+        }
+    }
+
+    fn section(&mut self, heading: &str, items: impl ExactSizeIterator<Item = String>) {
+        let shown = if items.len() <= ITEMS_MAX + 1 { items.len() } else { ITEMS_MAX };
+        let hidden = items.len() - shown;
+        if 0 < items.len() {
+            self.text.push('\n');
+            self.line(Some(Ink::Strong), "", heading);
+        }
+        items.take(shown).for_each(|item| self.line(None, "  ", &item));
+        if 0 < hidden {
+            self.line(Some(Ink::Faint), "  ", &format!("The report has {hidden} more."));
+        }
+    }
+
+    fn answer(&mut self) {
+        let outcome = self.outcome;
+        match (&outcome.plan, outcome.status) {
+            (Some(plan), _) => self.confirmation(plan),
+            (None, Status::Undecided) => {
+                self.line(
+                    Some(Ink::Doubt),
+                    "",
+                    "Undecided: no option searched is shown to meet the targets.",
+                );
+                self.open_options();
+            }
+            (None, Status::Infeasible | Status::Planned) => {
+                let doubt = if outcome.is_firm { "" } else { " (provisional, from too few runs)" };
+                self.line(
+                    Some(Ink::Bad),
+                    "",
+                    &format!("No option searched meets the targets{doubt}."),
+                );
+                self.section("Targets in conflict", wording::conflicts(outcome).into_iter());
+            }
+        }
+        if let Some(plan) = &outcome.closest_plan {
+            self.text.push('\n');
+            let cost = money(plan.annual_cost, outcome);
+            self.line(
+                Some(Ink::Strong),
+                "",
+                &format!("Closest plan: {cost} a year (provisional). It needs these targets:"),
+            );
+            self.line(None, "  ", &wording::limits(&plan.relaxed_targets));
+        }
+    }
+
+    fn confirmation(&mut self, plan: &Plan) {
+        let outcome = self.outcome;
+        let cost = money(plan.annual_cost, outcome);
+        self.line(Some(Ink::Good), "", &format!("Cheapest of the options searched: {cost} a year"));
+        let confidence = outcome.search.confidence;
+        let [share, level] = [confidence.share_percent(), confidence.level_percent()].map(number);
+        let runs = plan.applications.iter().flat_map(|it| &it.results).map(|it| it.runs).min();
+        match (plan.verdict, runs) {
+            (_, None) => self.line(
+                Some(Ink::Doubt),
+                "",
+                "No RTO or RPO target is set, so no disaster was tested.",
+            ),
+            (TargetVerdict::Met, _) => {
+                let text = format!(
+                    "Confirmed on fresh seeds: each RTO and RPO holds in {share}% of runs, at \
+                     {level}% confidence."
+                );
+                self.line(None, "", &text);
+            }
+            (_, Some(runs)) => {
+                let text = format!(
+                    "Provisional: the targets held with --runs {runs}, which is too few to \
+                     confirm them."
+                );
+                self.line(Some(Ink::Doubt), "", &text);
+            }
+        }
+        if let Some(least) = outcome.search.least_possible_cost.filter(|it| *it < plan.annual_cost)
+        {
+            let text = format!("Not firm: a plan for {} is not ruled out.", money(least, outcome));
+            self.line(Some(Ink::Doubt), "", &text);
+            self.open_options();
+        } else if !outcome.search.is_complete {
+            self.line(
+                Some(Ink::Doubt),
+                "",
+                "Not firm: there are too many combinations to try all.",
+            );
+        } else if !outcome.is_firm && plan.verdict == TargetVerdict::Met {
+            self.line(Some(Ink::Doubt), "", "Not firm: too few runs ruled out a cheaper option.");
+        }
+    }
+
+    fn open_options(&mut self) {
+        let open = self.outcome.rejected.iter().filter(|it| it.verdict != TargetVerdict::Missed);
+        let open = Vec::from_iter(open);
+        self.section(
+            "Options that the runs cannot decide",
+            open.iter().map(|it| wording::rejection(it)),
+        );
+        if open.iter().any(|it| it.verdict.is_provisional()) {
+            self.line(None, "  ", "A higher --max-runs may decide those that are too close.");
+        } else if open.is_empty() {
+            self.line(None, "", "The search has reached its limit; merge similar applications.");
+        }
+    }
+
+    fn build(&mut self, plan: &Plan) {
+        let shown = plan.applications.iter().take(APPLICATIONS_MAX);
+        let mut rows =
+            Vec::from_iter(shown.map(|it| (label(&it.name), it.annual_cost, wording::build(it))));
+        if let rest @ [_, ..] = &plan.applications[rows.len()..] {
+            let cost = rest.iter().map(|it| it.annual_cost).sum();
+            rows.push((format!("{} more", rest.len()), cost, "see the report".to_owned()));
+        }
+        let replaced = plan.required_settings.iter().filter(|it| it.replaces_own).count();
+        let mut settings =
+            format!(" The runbook lists {} required settings", plan.required_settings.len());
+        settings += &if replaced == 0 {
+            ".".to_owned()
+        } else {
+            format!(", replacing {replaced} of yours.")
+        };
+        rows.push(("shared".to_owned(), plan.shared_cost, wording::shared(plan) + &settings));
+
+        let heading = format!("{} a year", self.outcome.currency);
+        let names = rows.iter().map(|row| row.0.chars().count()).max().unwrap_or(0);
+        let costs = grouped(plan.annual_cost).chars().count().max(heading.chars().count());
+        self.text.push('\n');
+        self.line(
+            Some(Ink::Strong),
+            &format!("{:names$}  {heading:>costs$}  ", ""),
+            "What to build",
+        );
+        for (name, cost, text) in rows {
+            self.line(None, &format!("{name:names$}  {:>costs$}  ", grouped(cost)), &text);
+        }
+    }
+
+    fn figures(&mut self, plan: &Plan) {
+        let header = ["", "failures", "RTO", "target", "basis*", "RPO", "target", "basis*"];
+        let (mut rows, mut latencies) = (vec![Vec::from(header.map(String::from))], Vec::new());
+        for application in plan.applications.iter().take(APPLICATIONS_MAX) {
+            let mut name = label(&application.name);
+            for (classes, worst) in worst_by_targets(application) {
+                let mut row = vec![std::mem::take(&mut name), wording::classes(&classes)];
+                row.extend(worst.iter().flat_map(|it| {
+                    let shares = if it.figure.kind == FigureKind::NoWrites {
+                        String::new()
+                    } else {
+                        basis(it)
+                    };
+                    [figure(it.figure), it.target_s.map_or("any".to_owned(), exact), shares]
+                }));
+                rows.push(row);
+            }
+            latencies.extend(application.write_latency.iter().map(|it| {
+                let unit = if it.service == "hdfs-write" { " a file" } else { "" };
+                let target = it.target_s.map(|it| format!(" (target {})", exact(it)));
+                format!(
+                    "{} {}{unit}{}",
+                    application.name,
+                    time(it.p99_s),
+                    target.unwrap_or_default()
+                )
+            }));
+        }
+
+        self.text.push('\n');
+        if 1 < rows.len() {
+            let text = table(&rows);
+            let (header, body) = text.split_once('\n').unwrap_or_default();
+            self.text += &format!("{}\n{body}", self.paint.with(Ink::Strong, header));
+            let share = number(self.outcome.search.confidence.share_percent());
+            let note = format!(
+                "* Per cent simulated/computed/assumed. Figures are the p{share} of the worst \
+                 disaster."
+            );
+            self.line(Some(Ink::Faint), "", &note);
+        }
+        if !latencies.is_empty() {
+            self.line(None, "", &format!("Simulated p99 of writes: {}.", latencies.join(", ")));
+        }
+    }
+}

@@ -1,0 +1,9 @@
+//! Output of `hadr run`.
+
+pub(crate) mod deliveries;
+mod harms;
+pub mod history;
+pub mod json;
+pub mod metrics;
+pub mod page;
+pub mod text;

@@ -1,0 +1,64 @@
+//! Renders a trace as text: one line per event, followed by its timeline entries.
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use hadr_core::engine::id::EventId;
+use hadr_runner::record::{Record, TimelineLine};
+use hadr_runner::trace::{Step, Trace};
+
+use crate::format::decimal::exact;
+
+/// Renders every event in the trace.
+pub fn trace(record: &Record, trace: &Trace) -> String {
+    let mut annotations: BTreeMap<EventId, Vec<&TimelineLine>> = BTreeMap::new();
+    for line in &record.timeline {
+        // The start of an outage is not an event, so attach it to the preceding one.
+        let before = || {
+            let (earlier, later) =
+                trace.steps.split_at(trace.steps.partition_point(|step| step.at <= line.at));
+            later.first().and(earlier.last()).map(|step| step.event)
+        };
+        let mut outages = record
+            .services
+            .iter()
+            .filter(|service| service.name == line.who)
+            .flat_map(|service| &service.measure.outages);
+        let is_beginning = outages.any(|outage| outage.from == line.at);
+        if let Some(event) = if is_beginning { before() } else { Some(line.event) } {
+            annotations.entry(event).or_default().push(line);
+        }
+    }
+    let name = |lane: usize| trace.lanes[lane].name.as_str();
+    let widest = trace.lanes.iter().map(|lane| lane.name.chars().count()).max().unwrap_or(0);
+    let mut page = String::new();
+    for step in &trace.steps {
+        let Step { event, at, lane, message, cause, gate, .. } = step;
+        let from = message.map_or(String::new(), |(_, from)| format!(" from {}", name(from)));
+        let gate = if gate.0 == 0 { String::new() } else { format!(", gate #{}", gate.0) };
+        let (label, number) = (step.readable_label() + &from, format!("#{}", event.0));
+        let (when, process, cause) = (exact(*at), name(*lane), cause.0);
+        let _infallible = writeln!(
+            page,
+            "{when:>14} {number:>9}  {process:widest$}  {label:<56} ← #{cause}{gate}"
+        );
+        for line in annotations.get(event).into_iter().flatten() {
+            let _infallible = writeln!(page, "{:>26}{} {}", "» ", line.who, line.what);
+        }
+    }
+    page
+}
+
+#[cfg(test)]
+mod tests {
+    use expect_test::expect_file;
+    use hadr_runner::sample;
+
+    use super::*;
+
+    #[test]
+    fn trace_text_matches_snapshot() {
+        let page = trace(&sample::record(), &sample::trace());
+        expect_file!["../golden/trace.txt"].assert_eq(&page);
+    }
+}

@@ -1,0 +1,150 @@
+//! Ties Elasticsearch to hadr's commands.
+
+use std::collections::BTreeMap;
+
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_scenario::model::ProcessSpec;
+use hadr_status::{Access, Report, View};
+
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{CRASH, Failure, HANG, HOST};
+use crate::fault_coverage::Coverage::Modelled;
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{BASIC, BUFFERED, MONOTONIC, NO_CPU, except, is_set, unsynced};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::graph::Kind;
+use crate::integration::{Integration, RoleInfo, Service};
+use crate::server_state::servers::{Check, Servers, may_end};
+use crate::server_state::stores::{Shards, shard_probe, uses};
+use crate::tuning::Tuning;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_elasticsearch::system::SYSTEM,
+    audit: Some(hadr_elasticsearch::existing_data::audit),
+    importers: &[hadr_import::ELASTICSEARCH_IMPORTER],
+    coverage: COVERAGE,
+    consequences: &[],
+    sessions: &[],
+    services: SERVICES,
+    shards: &[Shards {
+        role: ELASTICSEARCH,
+        units: "Elasticsearch shards",
+        repair: |_| "an in-sync copy",
+        probe: |view, store| Some(Box::new(shard_probe(view, store).forwarding())),
+    }],
+    roles: &[RoleInfo::new("elasticsearch", "Elasticsearch node").storing_data().shared()],
+    exempt: &[],
+    failures: FAILURES,
+    tunings: TUNINGS,
+    dependencies: &[Step { rank: 150, add: add_to_graph }],
+};
+
+const ELASTICSEARCH: &str = "elasticsearch";
+
+const UNSYNCED: Condition =
+    unsynced(|plan, _, daemon| is_set(plan, daemon, "index.translog.durability", "async"));
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (&[Dns, SlowDisk, FullDisk, LostFiles], Modelled),
+        (&[Load], NO_CPU),
+        (&[Clock], MONOTONIC),
+    ],
+    exceptions: &[except(&["elasticsearch"], &[SlowDisk], BUFFERED).only(UNSYNCED)],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("es-search", |view, client| Servers::of(view, client, ELASTICSEARCH).any())
+        .during_failover(needs)
+        .using(|view, client| uses(view, ELASTICSEARCH, Access::Single, vec![client]))
+        .probed(3, "1s"),
+    Service::new("es-index", needs)
+        .using(|view, client| uses(view, ELASTICSEARCH, Access::Replicated, vec![client]))
+        .probed(3, "500ms"),
+    Service::new("es-admin", needs).probed(2, "5s"),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(490, "elected master crash", "elasticsearch", "elected-master", CRASH),
+    Failure::new(500, "elected master host loss", "elasticsearch", "elected-master", HOST),
+    Failure::new(510, "primary shard host loss", "elasticsearch", "primary-shard-node", HOST),
+    Failure::new(520, "primary shard hang", "elasticsearch", "primary-shard-node", HANG),
+];
+
+const TUNINGS: &[Tuning] = &[Tuning {
+    risk: 180,
+    role: "elasticsearch",
+    keys: &[
+        ("cluster.fault_detection.leader_check.timeout", "5s", "2s"),
+        ("cluster.fault_detection.follower_check.timeout", "5s", "2s"),
+        ("cluster.publish.timeout", "20s", "10s"),
+    ],
+    effect: "Elasticsearch removes an unresponsive node sooner",
+    caution: "a shorter pause removes a healthy node, whose shards must then recover",
+}];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let design = builder.design;
+    let groups = design.groups("elasticsearch");
+    for (group, nodes) in &groups {
+        let value = |node: &ProcessSpec, key| design.effective_value(node, key).text;
+        let has = |node: &ProcessSpec, roles: &[&str]| {
+            value(node, "node.roles").split(',').any(|role| roles.contains(&role.trim()))
+        };
+        let with =
+            |roles: &[&str]| Vec::from_iter(nodes.iter().copied().filter(|node| has(node, roles)));
+        let voters = with(&["master"]);
+        let data = with(&["data", "data_content", "data_hot"]);
+        let electable =
+            Vec::from_iter(voters.iter().copied().filter(|node| !has(node, &["voting_only"])));
+
+        let is_aware = electable
+            .iter()
+            .all(|node| !value(node, "cluster.routing.allocation.awareness.attributes").is_empty());
+        let mut zones: BTreeMap<String, Vec<&ProcessSpec>> = BTreeMap::new();
+        for node in &data {
+            zones.entry(value(node, "node.attr.zone")).or_default().push(node);
+        }
+        zones.remove("");
+        let holders = match is_aware && 1 < zones.len() {
+            true => zones.values().filter_map(|zone| builder.quorum(zone.len(), zone)).collect(),
+            false => builder.nodes(&data),
+        };
+
+        let replicas = value(nodes[0], "index.number_of_replicas").parse().unwrap_or(1);
+        let needed = holders.len().saturating_sub(replicas).max(1);
+        let copies = builder.graph.some_of(Kind::Quorum, "a copy of each shard", needed, &holders);
+        let needs = [
+            Some(copies),
+            builder.quorum(majority(&voters), &voters),
+            builder.quorum(1, &electable),
+        ];
+        let reads = if value(nodes[0], "cluster.no_master_block") == "all" {
+            &needs[..]
+        } else {
+            &needs[..1]
+        };
+        builder.service(&qualified("Elasticsearch searches", *group, groups.len()), reads);
+        builder.service(&qualified("Elasticsearch writes", *group, groups.len()), &needs);
+    }
+}
+
+fn needs(view: &dyn View, client: &Placed) -> Check {
+    Servers::of(view, client, ELASTICSEARCH).through(|node| {
+        let mut nodes = Servers::of(view, node, ELASTICSEARCH);
+        if nodes.holder(Role::Active).is_some() {
+            return nodes.every_disk();
+        }
+        for report in view.reports(node.process) {
+            if let Report::Voters(voters) = report {
+                nodes.all.retain(|one| voters.contains(&one.process.0));
+                nodes.quorum()?;
+                nodes.disks()?;
+            }
+        }
+        may_end("the election of an Elasticsearch master")
+    })
+}

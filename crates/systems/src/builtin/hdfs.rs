@@ -1,0 +1,298 @@
+//! Ties HDFS to hadr's commands.
+
+use hadr_check::design::Nameservice;
+use hadr_core::model::Placed;
+use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
+use hadr_hdfs::router::options::has_local_store;
+use hadr_scenario::model::ProcessSpec;
+use hadr_status::{Access, View};
+use petgraph::graph::NodeIndex;
+
+use crate::consequences;
+use crate::consequences::leases::Session;
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{Action, CRASH, Failure, HANG, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, SlowDisk};
+use crate::fault_coverage::common::{
+    BASIC, BUFFERED, DISK, MONOTONIC, NEW_CLIENTS, NO_CPU, RESOLVED_AGAIN, SCHEDULED, STATELESS,
+    except,
+};
+use crate::graph::Kind;
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::hdfs::{self, Need};
+use crate::server_state::servers::Check;
+use crate::server_state::stores::{DATANODE, Shards, Use, uses};
+use crate::tuning::{ATTEMPTS, SSH_TIMEOUT, Tuning};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_hdfs::system::SYSTEM,
+    audit: Some(hadr_hdfs::existing_data::audit),
+    // It reads the files of the whole Hadoop stack, which refer to each other.
+    importers: &[hadr_import::IMPORTER],
+    coverage: COVERAGE,
+    consequences: &[
+        consequences::hdfs::edit_log_roll,
+        consequences::hdfs::dead_datanodes,
+        consequences::hdfs::router_expiry,
+        consequences::hdfs::stream_roll,
+        consequences::disks::unpurged_logs,
+    ],
+    sessions: &[Session {
+        holder: "zkfc",
+        server: "namenode",
+        ensemble: "zookeeper",
+        timeout_key: "ha.zookeeper.session-timeout.ms",
+    }],
+    services: SERVICES,
+    shards: &[Shards {
+        role: DATANODE,
+        units: "HDFS blocks",
+        repair: |_| "a reachable replica",
+        probe: |view, store| hadr_hdfs::internal::probe(view, store.group.as_deref()),
+    }],
+    roles: &[
+        RoleInfo::new("namenode", "NameNode").storing_data().shared(),
+        RoleInfo::new("secondary-namenode", "Secondary NameNode"),
+        RoleInfo::new("zkfc", "ZKFC"),
+        RoleInfo::new("router", "router"),
+        RoleInfo::new("journalnode", "JournalNode").storing_data(),
+        RoleInfo::new("filer", "NFS server").storing_data(),
+        RoleInfo::new("datanode", "DataNode").storing_data(),
+    ],
+    exempt: &[
+        ("sshd", Exemption::Tool),
+        ("haadmin", Exemption::Tool),
+        ("namenode-name", Exemption::Address),
+        ("fsimage-backup", Exemption::Background),
+        ("distcp", Exemption::Background),
+        ("snapshot-policy", Exemption::Background),
+    ],
+    failures: FAILURES,
+    tunings: TUNINGS,
+    dependencies: &[Step { rank: 30, add: add_to_graph }],
+};
+
+const ISOLATED: Action = Action::Temporary(
+    r#"kind="network-partition",from="everything",except="hdfs-client",for="3m""#,
+);
+const NO_CONTROL: Action =
+    Action::Temporary(r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#);
+
+/// Findings with which no standby NameNode is ever promoted.
+const NO_FAILOVER: [&str; 5] = [
+    "fencing/missing",
+    "fencing/unreadable",
+    "fencing/always-fails",
+    "fencing/ssh-without-key",
+    "failover/zookeeper-unreachable",
+];
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[BASIC, (DISK, Modelled), (&[Dns, Load, Clock], Modelled)],
+    exceptions: &[
+        except(&["namenode", "router"], &[Dns], RESOLVED_AGAIN).only(NEW_CLIENTS),
+        except(&["datanode"], &[SlowDisk], BUFFERED),
+        except(&["datanode", "router", "filer"], &[Load], NO_CPU),
+        except(
+            &["zkfc", "sshd", "haadmin", "router", "namenode-name", "snapshot-policy"],
+            DISK,
+            STATELESS,
+        ),
+        except(
+            &["distcp"],
+            &[SlowDisk, FullDisk],
+            NotModelled("a real job needs local disk space, and stalls or fails"),
+        ),
+        except(&["distcp", "snapshot-policy", "fsimage-backup"], &[Clock], SCHEDULED),
+        except(&["journalnode", "zkfc", "datanode"], &[Clock], MONOTONIC),
+        except(
+            &["datanode"],
+            &[Dns],
+            NotModelled("a real NameNode refuses to register a DataNode without a name"),
+        ),
+    ],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("hdfs-meta-read", reads_namespace).probed(2, "1s"),
+    Service::new("hdfs-meta-write", writes_namespace).probed(3, "1s"),
+    Service::new("hdfs-first-write", writes_namespace),
+    Service::new("hdfs-shared", writes_namespace),
+    Service::new("hdfs-bulk-write", writes_namespace),
+    Service::new("hdfs-read", uses_files).using(blocks),
+    Service::new("hdfs-write", uses_files).using(blocks).probed(3, "3s"),
+    Service::new("hdfs-stream", uses_files).using(blocks).probed(3, "1s"),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(10, "NameNode crash", "namenode", "active-namenode", CRASH),
+    Failure::new(20, "NameNode hang", "namenode", "active-namenode", HANG),
+    Failure::new(30, "NameNode host loss", "namenode", "active-namenode", HOST),
+    Failure::new(40, "NameNode partition", "zkfc", "active-namenode", ISOLATED),
+    Failure::new(50, "ZKFC partition", "zkfc", "active-namenode", NO_CONTROL),
+    // The last JournalNode is the least likely to share its host with a NameNode.
+    Failure::host_of(60, "JournalNode host loss", "journalnode").last(),
+    Failure::host_of(70, "NFS server loss", "filer"),
+    Failure::new(110, "DataNode host loss", "datanode", "busiest-datanode", HOST),
+    Failure::new(160, "router crash", "router", "busiest-router", CRASH),
+    Failure::new(170, "router host loss", "router", "busiest-router", HOST),
+];
+
+const TUNINGS: &[Tuning] = &[
+    Tuning {
+        risk: 10,
+        role: "datanode",
+        keys: &[("dfs.namenode.avoid.write.stale.datanode", "true", "true")],
+        effect: "new blocks avoid a DataNode that has stopped sending heartbeats",
+        caution: "the other DataNodes take more writes meanwhile",
+    },
+    Tuning {
+        risk: 20,
+        role: "namenode",
+        keys: &[("ipc.client.connect.timeout", "4000", "2000")],
+        effect: "fencing and clients give up sooner on an unreachable host",
+        caution: "connections fail sooner on a network that loses packets",
+    },
+    Tuning {
+        risk: 30,
+        role: "namenode",
+        keys: &[(SSH_TIMEOUT, "5000", "3000")],
+        effect: "sshfence gives up sooner on an unreachable host",
+        caution: "a host that is slow to accept SSH is not fenced by sshfence",
+    },
+    Tuning {
+        risk: 40,
+        role: "namenode",
+        keys: &[("dfs.ha.zkfc.nn.http.timeout.ms", "2000", "2000")],
+        effect: "the ZKFC waits less for a hung NameNode's thread dump",
+        caution: "the thread dump may be missing from the log",
+    },
+    Tuning {
+        risk: 50,
+        role: "namenode",
+        keys: &[("dfs.client.failover.sleep.max.millis", "2000", "2000"), (ATTEMPTS, "90", "90")],
+        effect: "clients find the new active NameNode sooner",
+        caution: "clients retry more often during a failover",
+    },
+    Tuning {
+        risk: 60,
+        role: "namenode",
+        keys: &[
+            ("ha.failover-controller.graceful-fence.connection.retries", "1", "0"),
+            ("ha.failover-controller.graceful-fence.rpc-timeout.ms", "5000", "2000"),
+        ],
+        effect: "the ZKFC waits less for the old active NameNode to step down",
+        caution: "a slow NameNode is fenced instead of becoming a standby",
+    },
+    Tuning {
+        risk: 80,
+        role: "datanode",
+        keys: &[("dfs.client.socket-timeout", "30000", "10000")],
+        effect: "write pipelines drop an unreachable DataNode sooner",
+        caution: "an overloaded DataNode is dropped sooner too",
+    },
+    Tuning {
+        risk: 100,
+        role: "namenode",
+        keys: &[("ipc.client.rpc-timeout.ms", "60000", "30000")],
+        effect: "clients stop waiting for a failed NameNode sooner",
+        caution: "slower RPCs time out. Set it on client hosts only if you can: a NameNode with \
+                  this value exits if its JournalNodes stall for that long during a failover",
+    },
+    Tuning {
+        risk: 140,
+        role: "namenode",
+        keys: &[("ha.health-monitor.rpc-timeout.ms", "45000", "20000")],
+        effect: "the ZKFC detects a hung NameNode sooner",
+        caution: "a shorter GC pause of the NameNode causes a failover",
+    },
+    Tuning {
+        risk: 150,
+        role: "namenode",
+        keys: &[("ha.zookeeper.session-timeout.ms", "10000", "5000")],
+        effect: "ZooKeeper releases the lock of a failed host sooner",
+        caution: "a shorter pause of the ZKFC or its host causes a failover",
+    },
+];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let namespaces = builder.design.namespaces();
+    let all = Vec::from_iter(
+        namespaces.iter().map(|one| add_nameservice(builder, one, namespaces.len())),
+    );
+
+    // With several nameservices, the one that holds the warehouse is unknown.
+    builder.hdfs = match all[..] {
+        [] | [_] => all.first().copied(),
+        _ => Some(builder.graph.some_of(Kind::Condition, "any nameservice", 1, &all)),
+    };
+}
+
+fn add_nameservice<'a>(
+    builder: &mut Builder<'a>,
+    service: &Nameservice<'a>,
+    count: usize,
+) -> NodeIndex {
+    let Nameservice { name, namenodes, journals, .. } = service;
+    let is_broken = builder.report.findings.iter().any(|one| NO_FAILOVER.contains(&one.rule.id));
+    let failover = (service.automatic && !is_broken && 1 < namenodes.len()).then(|| {
+        let mut needs = builder.cut_sets("failover", *name);
+        needs.extend(service.servers.first().map(|one| builder.ensembles[&one.group.as_deref()]));
+        let controllers = builder.design.of_role("zkfc").filter(|it| it.group.as_deref() == *name);
+        needs.extend(builder.quorum(1, &Vec::from_iter(controllers)));
+        builder.graph.all_of(Kind::Condition, "automatic NameNode failover", &needs)
+    });
+
+    let serves = |one: &&ProcessSpec| one.group.is_none() || one.group.as_deref() == *name;
+    let datanodes = Vec::from_iter(builder.design.of_role("datanode").filter(serves));
+    let setting = |key| builder.design.effective_value(namenodes[0], key).text;
+    let datanodes_needed = match &*setting("dfs.replication") {
+        "1" => datanodes.len(),
+        _ => setting("dfs.namenode.replication.min").parse().unwrap_or(1).min(datanodes.len()),
+    };
+    let routers = Vec::from_iter(builder.design.of_role("router").filter(serves));
+    // Routers enter safe mode when they cannot read their state store.
+    let state_store = routers.first().and_then(|router| {
+        let config = builder.design.scenario.settings.config_of(router);
+        let is_needed = config.get(SAFEMODE_ENABLE) && !has_local_store(&config);
+        builder.ensembles.values().next().copied().filter(|_| is_needed)
+    });
+
+    let mut needs = vec![
+        builder.quorum(1, namenodes),
+        builder.kerberos_if(namenodes[0], "hadoop.security.authentication", "kerberos"),
+        builder.quorum(1, &routers),
+        state_store,
+        Some(builder.takeover(namenodes, failover)),
+        match service.filer {
+            Some(filer) => builder.quorum(1, &[filer]),
+            None => builder.quorum(majority(journals), journals),
+        },
+        builder.quorum(datanodes_needed.max(1), &datanodes),
+    ];
+    if journals.is_empty() && service.filer.is_none() && 1 < namenodes.len() {
+        // A journal plugin has quorums of its own.
+        needs.extend(builder.cut_sets("writing", *name).into_iter().map(Some));
+    }
+    builder.service(&qualified("HDFS", *name, count), &needs)
+}
+
+fn reads_namespace(view: &dyn View, client: &Placed) -> Check {
+    hdfs::client(view, client, Need::ReadNamespace)
+}
+
+fn writes_namespace(view: &dyn View, client: &Placed) -> Check {
+    hdfs::client(view, client, Need::WriteNamespace)
+}
+
+fn uses_files(view: &dyn View, client: &Placed) -> Check {
+    hdfs::client(view, client, Need::Files)
+}
+
+/// Writers count too: they are often the only workload, and stand for the jobs of a cluster.
+fn blocks<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
+    uses(view, DATANODE, Access::Single, vec![client])
+}

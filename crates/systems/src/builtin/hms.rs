@@ -1,0 +1,119 @@
+//! Ties the Hive Metastore to hadr's commands.
+
+use hadr_core::model::Placed;
+use hadr_status::{Access, Report, View};
+
+use super::{hbase, kudu, rdbms};
+use crate::consequences;
+use crate::dependencies::{Builder, Step};
+use crate::failures::{Failure, HOST};
+use crate::fault_coverage::Coverage::{Harmless, Modelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, Load};
+use crate::fault_coverage::common::{BASIC, DISK, SCHEDULED, STATELESS, except};
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::hdfs::{self, Need};
+use crate::server_state::servers::{Check, Servers, may_end};
+use crate::server_state::stores::{REGION_SERVER, TSERVER, Use, uses};
+use crate::tuning::Tuning;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_hms::system::SYSTEM,
+    audit: Some(hadr_hms::existing_data::audit),
+    importers: &[],
+    coverage: COVERAGE,
+    consequences: &[
+        consequences::leases::database_connections,
+        consequences::leases::metastore_connections,
+    ],
+    sessions: &[],
+    services: SERVICES,
+    shards: &[],
+    roles: &[RoleInfo::new("metastore", "Metastore")],
+    exempt: &[("hive-repl", Exemption::Background), ("hive-compactor", Exemption::Background)],
+    failures: FAILURES,
+    tunings: TUNINGS,
+    dependencies: &[Step { rank: 80, add: add_to_graph }],
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, STATELESS),
+        (&[Dns, Load], Modelled),
+        (&[Clock], Harmless("transactions expire by the database's clock")),
+    ],
+    exceptions: &[except(&["hive-repl"], &[Clock], SCHEDULED)],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("hms-ddl", |view, client| needs(view, client, true)).using(stores).probed(3, "3s"),
+    Service::new("hms-alter", |view, client| needs(view, client, false)).using(stores),
+    Service::new("hive-insert", |view, client| {
+        needs(view, client, false).and_then(|()| table_lock(view, client))
+    }),
+];
+
+const FAILURES: &[Failure] =
+    &[Failure::new(180, "Metastore host loss", "metastore", "busiest-metastore", HOST)];
+
+const TUNINGS: &[Tuning] = &[Tuning {
+    risk: 70,
+    role: "metastore",
+    keys: &[
+        ("metastore.client.socket.timeout", "60s", "20s"),
+        ("metastore.client.connection.timeout", "10s", "5s"),
+    ],
+    effect: "clients leave an unreachable Metastore sooner",
+    caution: "slower Metastore calls, such as dropping a large table, time out",
+}];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let Some(first) = builder.design.of_role("metastore").next() else { return };
+    let [servers, proxy, director] =
+        ["metastore", "metastore-proxy", "metastore-lvs"].map(|role| builder.any(role));
+    let kerberos = builder.kerberos_if(first, "metastore.sasl.enabled", "true");
+
+    let needs = [servers, proxy, director, builder.metastore, builder.hdfs, kerberos];
+    builder.metastore = Some(builder.service("Hive Metastore", &needs));
+}
+
+pub(super) fn needs(view: &dyn View, user: &Placed, creates_directories: bool) -> Check {
+    let backends = |server: &Placed| {
+        match view.metastore_store() {
+            TSERVER => kudu::needs(view, server)?,
+            REGION_SERVER => hbase::needs(view, server, false)?,
+            _ => rdbms::needs(view, server)?,
+        }
+        if creates_directories {
+            hdfs::file_system(view, server, Need::WriteNamespace)
+        } else {
+            Ok(())
+        }
+    };
+    let servers = Servers::of(view, user, "metastore");
+    if servers.all.is_empty() {
+        return backends(user); // An embedded Metastore.
+    }
+    Servers::of(view, user, "metastore-proxy").any()?;
+    Servers::of(view, user, "metastore-lvs").any()?;
+    servers.through(backends)
+}
+
+fn table_lock(view: &dyn View, client: &Placed) -> Check {
+    if view.reports(client.process).iter().any(|one| matches!(one, Report::LockWaits(1..))) {
+        return may_end("a table lock that another Hive transaction holds");
+    }
+    Ok(())
+}
+
+pub(super) fn stores<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
+    let metastores = Servers::of(view, client, "metastore").all;
+    let users = if metastores.is_empty() { vec![client] } else { metastores };
+    match view.metastore_store() {
+        TSERVER => uses(view, TSERVER, Access::Replicated, users),
+        REGION_SERVER => uses(view, REGION_SERVER, Access::Single, users),
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,225 @@
+//! Ties Kafka to hadr's commands.
+
+use std::collections::BTreeMap;
+
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_kafka::client_keys::{ACKS, Acks};
+use hadr_scenario::model::ProcessSpec;
+use hadr_status::{Access, View};
+
+use super::zookeeper;
+use crate::consequences::leases::Session;
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{CRASH, Failure, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Family::{Clock, Dns, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{BASIC, DISK, NO_CPU, except};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::graph::Kind;
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::servers::{Check, Servers, may_end};
+use crate::server_state::stores::{Shards, Use, shard_probe, uses};
+use crate::tuning::Tuning;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_kafka::system::SYSTEM,
+    audit: Some(hadr_kafka::existing_data::audit),
+    importers: &[hadr_import::KAFKA_IMPORTER],
+    coverage: COVERAGE,
+    consequences: &[],
+    sessions: &[
+        Session {
+            holder: "kafka-broker",
+            server: "kafka-broker",
+            ensemble: "zookeeper",
+            timeout_key: "zookeeper.session.timeout.ms",
+        },
+        Session {
+            holder: "kafka-broker",
+            server: "kafka-broker",
+            ensemble: "kafka-controller",
+            timeout_key: "broker.session.timeout.ms",
+        },
+    ],
+    services: SERVICES,
+    shards: &[Shards {
+        role: BROKER,
+        units: "Kafka partitions",
+        repair: |found| match found.under_replicated == found.stranded {
+            true => "enough in-sync replicas (min.insync.replicas)",
+            false => "in-sync replicas",
+        },
+        probe: |view, store| Some(Box::new(shard_probe(view, store))),
+    }],
+    roles: &[
+        RoleInfo::new("kafka-broker", "Kafka broker").storing_data().shared(),
+        RoleInfo::new("kafka-controller", "KRaft controller").storing_data(),
+    ],
+    exempt: &[("kafka-name", Exemption::Address), ("mirrormaker", Exemption::Background)],
+    failures: FAILURES,
+    tunings: TUNINGS,
+    dependencies: &[Step { rank: 110, add: add_to_graph }],
+};
+
+const BROKER: &str = "kafka-broker";
+
+const WIPED_UNDER_KRAFT: Condition = Condition {
+    text: "if wiped and restarted under KRaft",
+    holds: |plan, fault, process| {
+        matches!(fault.kind, hadr_faults::Kind::DiskWipe { .. })
+            && plan.has("kafka-controller")
+            && plan.restarts(fault, process)
+    },
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Load, Dns], Modelled),
+        (
+            &[Clock],
+            NotModelled("real election, replica lag and retention timers use the wall clock"),
+        ),
+    ],
+    exceptions: &[
+        except(
+            &["kafka-broker"],
+            &[SlowDisk],
+            NotModelled("a real broker waits for its disk before it leads a partition"),
+        ),
+        except(&["kafka-broker", "mirrormaker"], &[Load], NO_CPU),
+        except(
+            &["kafka-broker"],
+            &[LostFiles],
+            NotModelled("a real broker does not start until its directory is formatted"),
+        )
+        .only(WIPED_UNDER_KRAFT),
+    ],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("kafka-produce", |view, client| Servers::of(view, client, BROKER).any())
+        .during_failover(needs)
+        .using(partitions)
+        .probed(3, "500ms"),
+    Service::new("kafka-consume", |view, client| Servers::of(view, client, BROKER).any())
+        .during_failover(needs)
+        .using(|view, client| uses(view, BROKER, Access::Single, vec![client])),
+    Service::new("kafka-admin", needs).probed(2, "2s"),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(330, "Kafka broker crash", "kafka-broker", "partition-leader", CRASH),
+    Failure::new(340, "Kafka broker host loss", "kafka-broker", "partition-leader", HOST),
+    Failure::new(350, "Kafka controller host loss", "kafka-broker", "controller-broker", HOST)
+        .unless("kafka-controller"),
+    Failure::new(360, "KRaft controller crash", "kafka-controller", "kraft-leader", CRASH),
+    Failure::new(370, "KRaft controller host loss", "kafka-controller", "kraft-leader", HOST),
+];
+
+const TUNINGS: &[Tuning] = &[
+    Tuning {
+        risk: 190,
+        role: "kafka-controller",
+        keys: &[("controller.socket.timeout.ms", "10000", "5000")],
+        effect: "brokers give up sooner on a controller that does not respond",
+        caution: "a large metadata change may time out and be sent again",
+    },
+    Tuning {
+        risk: 200,
+        role: "kafka-broker",
+        keys: &[("request.timeout.ms", "10000", "5000")],
+        effect: "Kafka clients give up sooner on a broker that does not respond",
+        caution: "slow requests are sent again, which duplicates records without idempotence",
+    },
+    Tuning {
+        risk: 210,
+        role: "kafka-broker",
+        keys: &[("broker.session.timeout.ms", "9000", "7000")],
+        effect: "the KRaft controller detects a failed broker sooner",
+        caution: "a broker that pauses for this long loses its partitions",
+    },
+    Tuning {
+        risk: 220,
+        role: "kafka-broker",
+        keys: &[("zookeeper.session.timeout.ms", "10000", "6000")],
+        effect: "ZooKeeper detects a failed Kafka broker sooner",
+        caution: "a broker that pauses for this long loses its partitions",
+    },
+];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let design = builder.design;
+    let groups = design.groups("kafka-broker");
+    for (group, brokers) in &groups {
+        let values = |key| {
+            let texts = brokers.iter().map(move |broker| design.effective_value(broker, key).text);
+            texts.filter_map(|text| text.parse::<usize>().ok())
+        };
+        let voters = design.of_role("kafka-controller");
+        let voters = Vec::from_iter(voters.filter(|one| one.group.as_deref() == *group));
+        let (ensemble, listed) = builder.ensemble_of(brokers[0], "hadr.kafka.zookeeper-servers");
+        let quorum = builder.quorum(majority(&voters), &voters).or(ensemble);
+        let needs = [quorum, builder.quorum(1, &listed), builder.quorum(1, brokers)];
+        let control =
+            builder.service(&qualified("Kafka control plane", *group, groups.len()), &needs);
+
+        // With rack awareness, a rack has one replica of a partition, however many brokers.
+        let factor = values("default.replication.factor").min().unwrap_or(1);
+        let min_isr = values("min.insync.replicas").max().unwrap_or(1);
+        let mut racks: BTreeMap<String, Vec<&ProcessSpec>> = BTreeMap::new();
+        for broker in brokers {
+            racks
+                .entry(design.effective_value(broker, "broker.rack").text)
+                .or_default()
+                .push(broker);
+        }
+        let holders = match racks.contains_key("") || racks.len() < factor {
+            true => builder.nodes(brokers),
+            false => racks.values().filter_map(|rack| builder.quorum(rack.len(), rack)).collect(),
+        };
+
+        let needed = holders.len().saturating_sub(factor.saturating_sub(min_isr));
+        let name = format!("Kafka replicas: {} of {factor}", min_isr.min(factor));
+        let replicas = builder.graph.some_of(Kind::Quorum, &name, needed, &holders);
+        let needs = [replicas, builder.takeover(brokers, Some(control))].map(Some);
+        builder.service(&qualified("Kafka writes", *group, groups.len()), &needs);
+
+        // The model has no internal topics. One without a spare replica needs every broker.
+        let written = design.first_of(&["transaction.state.log.min.isr"]);
+        let log_min_isr = written.and_then(|setting| setting.value.parse().ok()).unwrap_or(2);
+        for (name, key, needed) in [
+            ("Kafka offset commits", "offsets.topic.replication.factor", min_isr),
+            ("Kafka transactions", "transaction.state.log.replication.factor", log_min_isr),
+        ] {
+            let mut factors = design.all_of(key).filter(|setting| setting.family == Some("kafka"));
+            if factors.any(|it| it.value.parse().is_ok_and(|factor: usize| factor <= needed)) {
+                let needs = [builder.quorum(brokers.len(), brokers)];
+                builder.service(&qualified(name, *group, groups.len()), &needs);
+            }
+        }
+    }
+}
+
+fn needs(view: &dyn View, client: &Placed) -> Check {
+    Servers::of(view, client, BROKER).through(|broker| {
+        let voters = Servers::of(view, broker, "kafka-controller");
+        if voters.all.is_empty() {
+            zookeeper::needs(view, broker)?;
+            let controller = Servers::of(view, broker, BROKER).holder(Role::Active);
+            return controller.map_or(may_end("the election of a Kafka controller"), |_| Ok(()));
+        }
+        voters.quorum()?;
+        voters.disks()?;
+        voters.leader(Role::Active).map(drop)
+    })
+}
+
+fn partitions<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
+    let waits_for_all = client.config.get(ACKS) == Acks::All;
+    let access = if waits_for_all { Access::Replicated } else { Access::Single };
+    uses(view, BROKER, access, vec![client])
+}

@@ -1,0 +1,120 @@
+//! Ties Kudu to hadr's commands.
+
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_status::{Access, View};
+use petgraph::graph::NodeIndex;
+
+use crate::consequences;
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{Failure, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{
+    BASIC, BUFFERED, CORRUPTED, DISK, MONOTONIC, NO_CPU, SCHEDULED, except, unsynced,
+};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::servers::{Check, Servers};
+use crate::server_state::stores::{Shards, TSERVER, shard_probe, uses};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_kudu::system::SYSTEM,
+    audit: Some(hadr_kudu::existing_data::audit),
+    importers: &[],
+    coverage: COVERAGE,
+    consequences: &[consequences::leases::tablet_locations],
+    sessions: &[],
+    services: SERVICES,
+    shards: &[Shards {
+        role: TSERVER,
+        units: "Kudu tablets",
+        repair: |_| "a majority of the replicas",
+        probe: |view, store| Some(Box::new(shard_probe(view, store))),
+    }],
+    roles: &[
+        RoleInfo::new("kudu-master", "Kudu master"),
+        RoleInfo::new("kudu-tserver", "tablet server"),
+    ],
+    exempt: &[("kudu-master-name", Exemption::Address), ("kudu-backup", Exemption::Background)],
+    failures: FAILURES,
+    tunings: &[],
+    dependencies: &[Step { rank: 70, add: add_as_store }, Step { rank: 120, add: add_to_graph }],
+};
+
+const UNSYNCED: Condition =
+    unsynced(|plan, _, daemon| !plan.setting(daemon, hadr_kudu::keys::LOG_FORCE_FSYNC_ALL));
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Load], NO_CPU),
+        (&[Dns], NotModelled("real peers and clients resolve the name again, and fail")),
+        (&[Clock], NotModelled("real servers reject timestamps or exit if their clock is wrong")),
+    ],
+    exceptions: &[
+        except(
+            &["kudu-master", "kudu-tserver"],
+            &[LostFiles],
+            NotModelled("a real replica can fail to start; the model only shortens its log"),
+        )
+        .only(CORRUPTED),
+        except(&["kudu-master", "kudu-tserver"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+        except(
+            &["kudu-master", "kudu-tserver"],
+            &[FullDisk],
+            NotModelled("a real server exits when it cannot append to its log"),
+        )
+        .only(UNSYNCED),
+        except(&["kudu-backup"], &[Clock], SCHEDULED),
+        except(&["kudu-master-name"], &[Clock], MONOTONIC),
+    ],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[Service::new("kudu-upsert", needs)
+    .using(|view, client| uses(view, TSERVER, Access::Replicated, vec![client]))];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(310, "Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
+    Failure::new(320, "tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
+];
+
+/// As the Metastore's store, Kudu must precede it.
+fn add_as_store(builder: &mut Builder<'_>) {
+    if builder.metastore_system() == Some("kudu") {
+        builder.metastore = add_clusters(builder);
+    }
+}
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    if builder.metastore_system() != Some("kudu") {
+        add_clusters(builder);
+    }
+}
+
+/// Returns the first cluster.
+fn add_clusters(builder: &mut Builder<'_>) -> Option<NodeIndex> {
+    let mut first = None;
+    let groups = builder.design.groups("kudu-master");
+    for (group, masters) in &groups {
+        let servers = builder.design.of_role("kudu-tserver");
+        let servers = Vec::from_iter(servers.filter(|one| one.group.as_deref() == *group));
+        let needs = [masters, &servers].map(|members| builder.quorum(majority(members), members));
+        first.get_or_insert(builder.service(&qualified("Kudu", *group, groups.len()), &needs));
+    }
+    first
+}
+
+pub(super) fn needs(view: &dyn View, user: &Placed) -> Check {
+    let servers = Servers::of(view, user, TSERVER);
+    servers.any()?;
+    servers.disks()?;
+    let masters = Servers::of(view, user, "kudu-master");
+    if masters.holder(Role::Leader).is_none() {
+        masters.any()?;
+        masters.quorum()?;
+    }
+    masters.leader(Role::Leader).map(drop)
+}

@@ -1,0 +1,144 @@
+//! Ties the relational databases and their failover managers to hadr's commands.
+
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_status::{Report, View};
+
+use super::zookeeper;
+use crate::consequences::leases::Session;
+use crate::dependencies::{Builder, Step, majority};
+use crate::failures::{Failure, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{BASIC, CORRUPTED, DISK, SCHEDULED, STATELESS, except};
+use crate::integration::{Exemption, Integration, RoleInfo};
+use crate::server_state::servers::{Check, Servers, disk, may_end, needs_repair, started};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_rdbms::system::SYSTEM,
+    audit: Some(hadr_rdbms::existing_data::audit),
+    importers: &[],
+    coverage: COVERAGE,
+    consequences: &[],
+    sessions: &[Session {
+        holder: "patroni",
+        server: "database",
+        ensemble: "zookeeper",
+        timeout_key: "ttl",
+    }],
+    services: &[],
+    shards: &[],
+    roles: &[
+        RoleInfo::new("database", "database").storing_data(),
+        RoleInfo::new("postgresql", "PostgreSQL"),
+        RoleInfo::new("database-manager", "Orchestrator"),
+        RoleInfo::new("masterha-manager", "MHA manager"),
+        RoleInfo::new("patroni", "Patroni"),
+    ],
+    exempt: &[
+        ("database-address", Exemption::Address),
+        ("database-backup", Exemption::Background),
+        ("mha-node", Exemption::Tool),
+    ],
+    failures: FAILURES,
+    tunings: &[],
+    dependencies: &[Step { rank: 60, add: add_to_graph }],
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[BASIC, (DISK, Modelled), (&[Dns, Load, Clock], Modelled)],
+    exceptions: &[
+        except(
+            &["database-backup"],
+            &[SlowDisk, FullDisk],
+            NotModelled("real backups and log archiving stall or fail"),
+        ),
+        except(&["database-backup"], &[Clock], SCHEDULED),
+        except(
+            &["database-manager", "masterha-manager", "mha-node"],
+            &[SlowDisk, FullDisk],
+            NotModelled("a real failover writes its state or logs, and can stall or fail"),
+        ),
+        except(&["database-address"], DISK, STATELESS),
+        except(
+            &["database"],
+            &[LostFiles],
+            NotModelled("a real server can refuse to start; the model only shortens its log"),
+        )
+        .only(CORRUPTED),
+    ],
+    watermarks: &[],
+};
+
+const FAILURES: &[Failure] =
+    &[Failure::new(190, "database host loss", "database", "primary-database", HOST)];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    if matches!(builder.metastore_system(), Some("hbase" | "kudu")) {
+        return;
+    }
+
+    let design = builder.design;
+    let servers = Vec::from_iter(design.of_role("database").chain(design.of_role("postgresql")));
+    let Some(first) = servers.first() else { return };
+    let config = design.scenario.settings.config_of(first);
+
+    let mut needs = vec![builder.any("database-proxy")];
+    if config.written("group_replication_group_name").is_some() {
+        needs.push(builder.quorum(majority(&servers), &servers));
+    } else {
+        let managers = ["database-manager", "masterha-manager", "patroni"];
+        let manager = managers.into_iter().find_map(|role| builder.any(role));
+        needs.extend([builder.quorum(1, &servers), Some(builder.takeover(&servers[..1], manager))]);
+    }
+    if design.of_role("patroni").next().is_some() {
+        needs.push(builder.ensembles.values().next().copied());
+    }
+    builder.metastore = Some(builder.service("Metastore database", &needs));
+}
+
+pub(super) fn needs(view: &dyn View, user: &Placed) -> Check {
+    Servers::of(view, user, "database-proxy").any()?;
+    let servers = Servers::of(view, user, "database");
+    servers.any()?;
+    let is_group = servers.all.iter().any(|one| {
+        one.built_by == "database" && !one.config.get(hadr_rdbms::keys::GROUP_NAME).is_empty()
+    });
+
+    let Some(primary) = servers.holder(Role::Active) else {
+        servers.through(|server| started(view, server))?;
+        servers.no_holder_cut_off(Role::Active)?;
+        if is_group {
+            servers.quorum()?;
+        } else {
+            servers.through(|replica| promotion(view, replica))?;
+        }
+        return servers.leader(Role::Active).map(drop);
+    };
+    disk(view, primary)?;
+    // A commit that waits for a replica holds its locks, so it comes first.
+    for report in view.reports(primary.process).into_iter().rev() {
+        if let Report::ReplicaWaits(1..) = report {
+            return may_end(format!("a replica to confirm the commits of {}", primary.name));
+        }
+        if let Report::LockWaits(sessions @ 1..) = report {
+            return may_end(format!(
+                "a row lock on {} (sessions waiting: {sessions})",
+                primary.name
+            ));
+        }
+    }
+    if is_group { servers.quorum() } else { Ok(()) }
+}
+
+/// Fails if nothing is left that could promote a database replica.
+fn promotion(view: &dyn View, replica: &Placed) -> Check {
+    let has = |role: &&str| view.population().of_role(role).next().is_some();
+    match ["patroni", "database-manager", "masterha-manager", "site-failover"].into_iter().find(has)
+    {
+        Some("patroni") => zookeeper::needs(view, replica),
+        Some(manager) => Servers::of(view, replica, manager).any(),
+        None => needs_repair("an operator to promote a database server (none is the primary)"),
+    }
+}

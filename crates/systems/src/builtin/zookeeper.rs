@@ -1,0 +1,125 @@
+//! Ties ZooKeeper to hadr's commands.
+
+use hadr_core::history::{EventName, Role};
+use hadr_core::model::Placed;
+use hadr_status::View;
+use hadr_zookeeper::keys::{ORACLE_PATH, RECONFIG_ENABLED};
+
+use crate::consequences;
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{CRASH, Failure, HOST, PARTITION};
+use crate::fault_coverage::Coverage::Modelled;
+use crate::fault_coverage::Family::{Clock, Dns, Load, SlowDisk};
+use crate::fault_coverage::common::{
+    BASIC, BUFFERED, DISK, LIGHT, MONOTONIC, NO_CPU, except, is_set, unsynced,
+};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::servers::{Check, Servers, is_latest, needs_repair};
+use crate::tuning::Tuning;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    system: hadr_zookeeper::system::SYSTEM,
+    audit: Some(hadr_zookeeper::existing_data::audit),
+    importers: &[],
+    coverage: COVERAGE,
+    // One rule covers the `sessions` of all systems.
+    consequences: &[consequences::leases::session_expiry],
+    sessions: &[],
+    services: SERVICES,
+    shards: &[],
+    roles: &[RoleInfo::new("zookeeper", "ZooKeeper").storing_data().shared()],
+    exempt: &[
+        ("zk-admin", Exemption::Tool),
+        ("zk-owner", Exemption::Workload),
+        ("zk-watcher", Exemption::Workload),
+    ],
+    failures: FAILURES,
+    tunings: TUNINGS,
+    dependencies: &[Step { rank: 20, add: add_to_graph }],
+};
+
+const UNSYNCED: Condition = unsynced(|plan, _, daemon| is_set(plan, daemon, "forceSync", "no"));
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Dns], Modelled),
+        (&[Load], NO_CPU),
+        (&[Clock], MONOTONIC),
+    ],
+    exceptions: &[
+        except(&["zk-admin"], &[Load], LIGHT),
+        except(&["zookeeper"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+    ],
+    watermarks: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("zk-write", needs).probed(3, "200ms"),
+    Service::new("zk-read", needs),
+    Service::new("zk-shared", needs),
+    Service::new("zk-session", needs),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(80, "ZooKeeper host loss", "zookeeper", "zk-leader", HOST),
+    Failure::new(90, "ZooKeeper crash", "zk-client", "zk-leader", CRASH),
+    Failure::new(100, "ZooKeeper partition", "zk-client", "zk-leader", PARTITION),
+];
+
+const TUNINGS: &[Tuning] = &[Tuning {
+    risk: 130,
+    role: "zookeeper",
+    keys: &[("syncLimit", "5", "2")],
+    effect: "followers detect a failed leader sooner",
+    caution: "a shorter pause of the leader causes an election",
+}];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let groups = builder.design.groups("zookeeper");
+    let is_weighted = builder.design.first_of(&["group", "oraclePath"]).is_some();
+    for (group, servers) in &groups {
+        let mut needs =
+            vec![builder.quorum(if is_weighted { 1 } else { majority(servers) }, servers)];
+        needs.extend(builder.cut_sets("election", *group).into_iter().map(Some));
+        let node = builder.service(&qualified("ZooKeeper", *group, groups.len()), &needs);
+        builder.ensembles.insert(*group, node);
+    }
+}
+
+pub(crate) fn needs(view: &dyn View, user: &Placed) -> Check {
+    let servers = Servers::of(view, user, "zookeeper");
+    servers.any()?;
+    if servers.holder(Role::Leader).or_else(|| servers.holder(Role::Follower)).is_some() {
+        return servers.disks();
+    }
+    let counts_all_votes = servers.all.iter().all(|Placed { config, .. }| {
+        !config.get(RECONFIG_ENABLED)
+            && config.get(ORACLE_PATH).is_empty()
+            && (0..=u8::MAX).all(|group| config.written(&format!("group.{group}")).is_none())
+    });
+    if counts_all_votes {
+        servers.quorum()?;
+        servers.disks()?;
+    }
+    servers.leader(Role::Leader).map(drop)
+}
+
+/// Fails if an elector has been disconnected since before ZooKeeper lost its data. A server refuses
+/// a client that has seen a later zxid, so the elector never learns that its session is gone.
+pub(crate) fn reconnection(view: &dyn View, elector: &Placed, lost: &str, ends: &[&str]) -> Check {
+    let lost_at = view.last_event(elector.process, EventName::named(lost));
+    let leader = Servers::of(view, elector, "zookeeper").holder(Role::Leader);
+    let is_behind = leader.is_some_and(|Placed { process, .. }| {
+        view.is_erased(*process) && lost_at < Some(view.world().started_at(*process))
+    });
+    if is_behind && is_latest(view, elector, lost, ends) {
+        return needs_repair(format!(
+            "{} to rejoin the election (it has been disconnected since ZooKeeper lost its data)",
+            elector.name
+        ));
+    }
+    Ok(())
+}

@@ -1,0 +1,78 @@
+//! The known upstream bugs that the patched profiles fix, by name.
+
+use hadr_core::model::BugSpec;
+use hadr_runner::internal::FIX;
+use hadr_scenario::Scenario;
+
+/// The fixes, by a role that runs the affected code.
+const FIXES: [(&str, &[&[BugSpec]]); 4] = [
+    ("zookeeper", &[hadr_zookeeper::internal::FIXES]),
+    ("namenode", &hadr_hdfs::internal::FIXES),
+    ("resourcemanager", &[&[hadr_yarn::internal::FIX]]),
+    ("metastore", &[&[hadr_hms::internal::FIX]]),
+];
+
+fn bugs_of(fixes: &'static [&'static [BugSpec]]) -> impl Iterator<Item = BugSpec> {
+    let bug = |fix: &BugSpec| BugSpec { name: fix.name.trim_start_matches(FIX), ..*fix };
+    fixes.iter().copied().flatten().map(bug)
+}
+
+pub fn all() -> impl Iterator<Item = BugSpec> {
+    FIXES.into_iter().flat_map(|(_, fixes)| bugs_of(fixes))
+}
+
+/// The names of the bugs of the systems that a design runs.
+pub fn of_design(design: &Scenario) -> Vec<String> {
+    let runs = |role| design.topology.processes.iter().any(|process| process.role == role);
+    let own = FIXES.into_iter().filter(|(role, _)| runs(*role));
+    own.flat_map(|(_, fixes)| bugs_of(fixes)).map(|bug| bug.name.to_string()).collect()
+}
+
+/// What a scenario must inject in order to fix these bugs.
+pub fn fixes(bugs: &[String]) -> Vec<String> {
+    bugs.iter().map(|bug| format!("{FIX}{bug}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use hadr_core::model::Registry;
+    use hadr_faults::draw::{PlanGenerator, final_supervision};
+    use hadr_runner::Session;
+    use hadr_scenario::Vocabulary;
+
+    use super::*;
+    use crate::tests::read_scenario;
+
+    /// Otherwise a part of a patch would have no name.
+    #[test]
+    fn all_fixes_together_are_the_patched_profile() {
+        let registry = Arc::new(Registry::builtin());
+        let vocabulary = Vocabulary::of(&registry);
+        let read = |sets: &[String]| {
+            let file = "builtin/fuzz/hdfs-ha-busy.toml";
+            read_scenario(file, sets, &vocabulary).unwrap()
+        };
+        let patched = read(&[]);
+        let release = read(&[
+            "config.hdfs.profile=hadoop-3.4".to_string(),
+            "config.zookeeper.profile=zookeeper-3.8".to_string(),
+        ]);
+        let fixed = Scenario { plants: fixes(&of_design(&release)), ..release.clone() };
+        let space = patched.fault_space(&vocabulary);
+
+        let digests = |design: Scenario| {
+            let warm = Session::warm(Arc::new(design), registry.clone(), 1).unwrap();
+            Vec::from_iter((0..100).map(|nth| {
+                let mut run = warm.clone();
+                run.add_faults(&[final_supervision()]);
+                run.add_faults(&PlanGenerator::new(&space, 1, nth).plan(&[], Default::default()));
+                run.finish_checked().history_digest
+            }))
+        };
+        let expected = digests(patched);
+        assert_eq!(digests(fixed), expected);
+        assert_ne!(digests(release), expected);
+    }
+}

@@ -1,0 +1,26 @@
+//! The settings on the critical path of a recovery, and the values that the search may give them.
+//!
+//! The values are limits chosen for hosts that normally respond within milliseconds. None of these
+//! settings affects quorums, durability or the fencing methods.
+
+/// Settings that are changed together.
+pub struct Tuning {
+    /// Orders the tunings of all systems. The search tries to do without the riskier ones first.
+    pub(crate) risk: u16,
+    /// The role whose failure they concern.
+    pub role: &'static str,
+    /// Each key, its usual value and the value for a target that needs more. A number is only ever
+    /// lowered.
+    pub keys: &'static [(&'static str, &'static str, &'static str)],
+    pub effect: &'static str,
+    pub caution: &'static str,
+}
+
+pub const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";
+/// The one number that is raised, so that clients with a shorter backoff wait as long as before.
+pub const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
+
+/// Least risky first.
+pub fn tunings() -> impl Iterator<Item = &'static Tuning> + Clone {
+    crate::sorted_rows(|system| system.tunings, |tuning| tuning.risk).into_iter()
+}
