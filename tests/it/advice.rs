@@ -186,7 +186,7 @@ fn fragment_replaces_a_final_value_in_another_encoding() {
 }
 
 #[test]
-fn yarn_is_slow_but_not_down_after_a_hang() {
+fn yarn_jobs_stall_until_a_hung_resource_manager_is_restarted() {
     let settings = format!(
         "{RESOURCE_MANAGERS} hadoop.zk.address=m1:2181,m2:2181,m3:2181
         ipc.client.rpc-timeout.ms=120000 yarn.resourcemanager.cluster-id=one
@@ -197,8 +197,11 @@ fn yarn_is_slow_but_not_down_after_a_hang() {
     let folder = conf(&[("yarn-site.xml", &site(&settings))]);
     let (text, result) = assess(&folder, "conf", 0);
     // Clients wait for one RPC timeout of 120 s. Each new job does so again.
-    assert!((120.0..150.0).contains(&rto_s(&result, "ResourceManager hang")), "{text}");
     let hang = &failure(&result, "ResourceManager hang")["before"];
+    let by_service = &hang["headline"]["rto_by_service"];
+    assert!((120.0..150.0).contains(&by_service["yarn-submit"]["s"].as_f64().unwrap()), "{text}");
+    assert_eq!(hang["headline"]["rto_service"], "yarn-job");
+    assert_eq!(hang["headline"]["needs_operator"], true);
     assert!(120.0 < hang["slow_until_repair_s"]["yarn-job"].as_f64().unwrap(), "{text}");
     assert!(text.contains("slow: ResourceManager hang"), "{text}");
     assert!(column(&result["advice"]["fragments"], "file").contains(&json!("yarn-site.xml")));
@@ -206,7 +209,7 @@ fn yarn_is_slow_but_not_down_after_a_hang() {
 }
 
 #[test]
-fn metastore_is_slow_but_not_down_after_a_namenode_hang() {
+fn metastore_stalls_until_a_hung_namenode_is_restarted() {
     // sshfence would kill the hung NameNode.
     let folder = cluster(&HDFS.replace("sshfence\n", ""));
     let hive = "hive.metastore.uris=thrift://h1:9083,thrift://h2:9083
@@ -215,7 +218,9 @@ fn metastore_is_slow_but_not_down_after_a_namenode_hang() {
     let (text, result) = assess(&folder, "conf --rto 1d", 0);
     let hang = &failure(&result, "NameNode hang")["before"];
     assert!(hang["slow_until_repair_s"]["hms-ddl"].is_number(), "{text}");
-    assert!(rto_s(&result, "NameNode hang") < 300.0, "{text}");
+    let by_service = &hang["headline"]["rto_by_service"];
+    assert!(by_service["hdfs-meta-write"]["s"].as_f64().unwrap() < 300.0, "{text}");
+    assert_eq!(hang["headline"]["needs_operator"], true);
     assert_eq!(hang["rpo"]["s"], 0.0);
     assert_eq!(
         failure(&result, "database host loss")["before"]["headline"]["needs_operator"],

@@ -18,7 +18,6 @@ mod revision;
 mod risks;
 pub(crate) mod rollout;
 pub mod simulator;
-mod slowness;
 mod trades;
 
 use hadr_campaign::assessment::Targets;

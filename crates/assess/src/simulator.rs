@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use hadr_campaign::assessment::Targets;
+use hadr_campaign::internal::slow_until_repair;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::recovery::{Figure, RecoveryModel};
 use hadr_core::model::Registry;
@@ -17,7 +18,6 @@ use hadr_scenario::{Scenario, Vocabulary};
 use super::degradation::{Degraded, Scale};
 use super::failures::StandardFailure;
 use super::outcome::Outcome;
-use super::slowness;
 use crate::Error;
 
 pub struct Simulator<'a> {
@@ -100,8 +100,8 @@ impl Simulator<'_> {
             let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
             let mut model = RecoveryModel::new(design, faults, &prices, registry);
             let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
-            let mut records = scenarios[at].as_deref().map(verify).unwrap_or_default();
-            let slow_until_repair_s = slowness::end_at_failover(&mut records);
+            let records = scenarios[at].as_deref().map(verify).unwrap_or_default();
+            let slow_until_repair_s = slow_until_repair(&records);
             let roles_hit = roles_hit(design, &records);
             let outcome = match has_jobs && !roles_hit.contains("nodemanager") {
                 true => Outcome::without_job_bounds(&records, &model, &self.targets),

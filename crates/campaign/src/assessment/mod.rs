@@ -16,6 +16,7 @@ mod misses;
 mod recommend;
 pub(crate) mod sampling;
 mod sensitivity;
+pub(crate) mod slowness;
 mod split_brain;
 mod targets;
 mod tier;
