@@ -1,8 +1,6 @@
 //! The standard failures. What fails is not repaired during a run, so a service that depends on it
 //! shows the assumed repair time.
 
-use std::collections::BTreeSet;
-
 use hadr_check::{Design, Origin};
 use hadr_faults::Group;
 use hadr_import::internal::LIVENESS_TIMEOUT;
@@ -23,9 +21,6 @@ pub struct StandardFailure {
     /// The fault as an inline table of a scenario.
     pub fault: String,
     pub(crate) disaster: Disaster,
-    /// The fields of the same fault with a repair, unless it already ends.
-    with_repair: Option<String>,
-    loses_hardware: bool,
 }
 
 struct Text(String);
@@ -43,13 +38,7 @@ impl StandardFailure {
         let Document::Disaster(disaster) = loaded.document else {
             unreachable!("the text has no topology")
         };
-        Ok(Self {
-            name: name.to_string(),
-            fault,
-            disaster,
-            with_repair: None,
-            loses_hardware: false,
-        })
+        Ok(Self { name: name.to_string(), fault, disaster })
     }
 
     fn of(
@@ -58,38 +47,17 @@ impl StandardFailure {
         target: &str,
         vocabulary: &Vocabulary,
     ) -> Result<Self, Error> {
-        match action {
-            Action::Temporary(fields) => Self::new(name, &format!("{fields},{target}"), vocabulary),
-            Action::Lasting(kind) => Ok(Self {
-                with_repair: Some(format!(r#"kind="{kind}",for="1m",{target}"#)),
-                loses_hardware: action == HOST,
-                ..Self::new(name, &format!(r#"kind="{kind}",until="never",{target}"#), vocabulary)?
-            }),
-        }
+        let fields = match action {
+            Action::Temporary(fields) => format!("{fields},{target}"),
+            Action::Lasting(kind) => format!(r#"kind="{kind}",until="never",{target}"#),
+        };
+        Self::new(name, &fields, vocabulary)
     }
 
     /// Whether it hits a rack, a failure domain or a site, rather than one host.
     pub(crate) fn is_of_place(&self) -> bool {
         let mut targets = self.disaster.faults.iter().map(|fault| &fault.target.of);
         targets.any(|target| matches!(target, Group::Rack(_) | Group::Domain(_) | Group::Site(_)))
-    }
-
-    /// The same failure with a repair after a minute. `None` if it already ends, or if the lost
-    /// hardware may hold the only copy of some data.
-    pub(crate) fn repaired(
-        &self,
-        design: &Scenario,
-        roles_hit: &BTreeSet<String>,
-        vocabulary: &Vocabulary,
-    ) -> Option<Self> {
-        let is_only_copy = |role: &String| {
-            hadr_systems::role(role).is_some_and(|role| role.stores_data)
-                && count(design, role) == 1
-        };
-        if self.loses_hardware && roles_hit.iter().any(is_only_copy) {
-            return None;
-        }
-        Self::new(&self.name, self.with_repair.as_ref()?, vocabulary).ok()
     }
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::internal::slow_until_repair;
 use hadr_campaign::pool::Pool;
-use hadr_campaign::recovery::{Figure, RecoveryModel};
+use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::model::Registry;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Session, Watch};
@@ -94,9 +94,9 @@ impl Simulator<'_> {
         let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
         let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
         let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
-        let records = self.run(step, &scenarios, seeds.clone())?;
+        let records = self.run(step, &scenarios, seeds)?;
         let has_jobs = design.loads.iter().any(|load| load.service == "yarn-job");
-        let measured = self.each(step, failures.len(), |at| {
+        self.each(step, failures.len(), |at| {
             let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
             let mut model = RecoveryModel::new(design, faults, &prices, registry);
             let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
@@ -107,34 +107,10 @@ impl Simulator<'_> {
                 true => Outcome::without_job_bounds(&records, &model, &self.targets),
                 false => Outcome::of(&records, &model, &self.targets),
             };
-            let outcome = Outcome {
-                roles_hit,
-                slow_until_repair_s,
-                degradation: Degraded::of(
-                    &records,
-                    Scale::of(self.whole_cluster, design, failures[at]),
-                ),
-                ..outcome
-            };
-            (outcome, records.iter().any(|record| model.has_stranded_data(record)))
-        })?;
-        let (mut outcomes, stranded): (Vec<_>, Vec<_>) = measured.into_iter().unzip();
-
-        // Writes cannot be read back from a service that is down, so repeat with an early repair.
-        // That would also bring back data that only the lost hardware holds.
-        for ((failure, outcome), is_stranded) in failures.iter().zip(&mut outcomes).zip(stranded) {
-            if seeds == self.seeds
-                && !is_stranded
-                && outcome.rpo == Figure::UNKNOWN
-                && (outcome.needs_operator() || !outcome.slow_until_repair_s.is_empty())
-                && let Some(repaired) = failure.repaired(design, &outcome.roles_hit, &vocabulary)
-            {
-                let repeated = self.measure(step, design, &[&repaired], seeds.clone())?.remove(0);
-                (outcome.rpo, outcome.lossy_services) = (repeated.rpo, repeated.lossy_services);
-                outcome.samples.rpo = repeated.samples.rpo;
-            }
-        }
-        Ok(outcomes)
+            let scale = Scale::of(self.whole_cluster, design, failures[at]);
+            let degradation = Degraded::of(&records, scale);
+            Outcome { roles_hit, slow_until_repair_s, degradation, ..outcome }
+        })
     }
 }
 

@@ -34,4 +34,6 @@ pub struct Repairs {
     pub stranded: BTreeSet<String>,
     /// By service: its loss after commands that can give up data, if that replaces the run's own.
     pub forced_losses: BTreeMap<String, Loss>,
+    /// By service: its loss as read back after a repair, if the outage blocked the run's own audit.
+    pub audited_losses: BTreeMap<String, Loss>,
 }

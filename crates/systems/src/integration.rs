@@ -59,19 +59,13 @@ pub struct RoleInfo {
     pub(crate) name: &'static str,
     /// Its name in reports.
     pub label: &'static str,
-    /// Whether the loss of the only such host cannot be repaired by a restart.
-    pub stores_data: bool,
     /// Whether a group without such servers uses those of the first group.
     pub(crate) is_shared: bool,
 }
 
 impl RoleInfo {
     pub(crate) const fn new(name: &'static str, label: &'static str) -> RoleInfo {
-        RoleInfo { name, label, stores_data: false, is_shared: false }
-    }
-
-    pub(crate) const fn storing_data(self) -> RoleInfo {
-        RoleInfo { stores_data: true, ..self }
+        RoleInfo { name, label, is_shared: false }
     }
 
     pub(crate) const fn shared(self) -> RoleInfo {

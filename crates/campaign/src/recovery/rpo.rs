@@ -38,7 +38,8 @@ impl RecoveryModel {
     ) -> (Figure, Vec<LabelledPhase>) {
         let copies = self.copies_of(service);
         let forced = self.repairs(record).forced_losses.get(&service.name).copied();
-        let loss = match forced.or(service.measure.loss) {
+        let audited = self.repairs(record).audited_losses.get(&service.name).copied();
+        let loss = match forced.or(audited).or(service.measure.loss) {
             _ if survival.is_destroyed() => return (Figure::PERMANENT, Vec::new()),
             // Jobs that are lost with their cluster are resubmitted. They are no lost data.
             _ if !copies.has_data() && self.has_left_cluster(record) => {

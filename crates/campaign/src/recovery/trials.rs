@@ -25,6 +25,8 @@ use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
 
 /// A result that this many runs share, without exception, is not simulated again.
 const CONFIRMATIONS: usize = 2;
+/// The roles that can acknowledge a write before another server has it.
+const ASYNCHRONOUS: [&str; 2] = ["database", "kafka-broker"];
 
 /// A service that has not recovered at one of the two levels.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -118,9 +120,7 @@ impl<'a> Trials<'a> {
         let (hosts, mut audit) = (&self.scenario.topology.hosts, None);
         for record in records {
             // A selector would pick another host once the first has failed.
-            let lost = BTreeMap::from_iter(self.power_losses(record).flat_map(|(fault, run)| {
-                self.hosts_hit(fault, run).into_iter().map(move |host| (host, fault))
-            }));
+            let lost = self.lost_hosts(record);
             let wipes = lost.iter().map(|(host, fault)| {
                 (*fault, Target { of: Group::Host(hosts[*host].name.clone()), pick: Pick::All })
             });
@@ -139,6 +139,14 @@ impl<'a> Trials<'a> {
             });
             evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
         }
+    }
+
+    /// The hosts that never return, each with the fault that stopped it.
+    fn lost_hosts(&self, record: &Record) -> BTreeMap<usize, &'a Fault> {
+        let losses = self.power_losses(record).flat_map(|(fault, run)| {
+            self.hosts_hit(fault, run).into_iter().map(move |host| (host, fault))
+        });
+        losses.collect()
     }
 
     /// The power losses that never end, as planned and as recorded.
@@ -234,12 +242,37 @@ impl<'a> Trials<'a> {
             is_open
         });
 
-        let is_used = remedy.forces.is_some() && open.len() < open_before;
-        if let Some(run) = repaired.flatten()
-            && mutation!("recovery/forced-start-hides-loss", is_used, false)
-        {
-            record_losses(record, &run, remedy.replaces_hardware);
+        let Some(repaired) = repaired.flatten().filter(|_| open.len() < open_before) else {
+            return;
+        };
+        if mutation!("recovery/forced-start-hides-loss", remedy.forces.is_some(), false) {
+            record_losses(record, &repaired, remedy.replaces_hardware);
+        } else {
+            self.complete_audits(record, &repaired, remedy);
         }
+    }
+
+    /// Writes cannot be read back from a service that is down, so takes its loss from `repaired`.
+    fn complete_audits(&self, record: &mut Record, repaired: &Record, remedy: Remedy) {
+        let mut audited = Vec::new();
+        for (own, later) in record.services.iter().zip(&repaired.services) {
+            let Some((blocked, loss)) = own.measure.loss.zip(later.measure.loss) else { continue };
+            let is_completed =
+                blocked.rpo.is_none() && loss.rpo.is_some() && blocked.lost_ops <= loss.lost_ops;
+            // The simulated replacement comes with the old disks, which real hardware would not.
+            let may_hide_loss = remedy.replaces_hardware && self.may_need_lost_disks(record, own);
+            audited.extend((is_completed && !may_hide_loss).then(|| (own.name.clone(), loss)));
+        }
+        evidence_mut(record).repairs.audited_losses.extend(audited);
+    }
+
+    /// Whether the lost hardware may hold the only copy of a recent write of `service`.
+    fn may_need_lost_disks(&self, record: &Record, service: &ServiceRecord) -> bool {
+        let lost = self.lost_hosts(record);
+        let stores = self.model.copies_of(service).stores.iter();
+        let mut holders = stores.flat_map(|store| store.home().holders());
+        !self.model.failure.lost_with_site.is_empty()
+            || holders.any(|it| lost.contains_key(&it.host) && ASYNCHRONOUS.contains(&&*it.role))
     }
 
     /// The result of earlier runs, if it may stand for this one. That a repair ends an interruption

@@ -33,7 +33,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         repair: |_| "an in-sync copy",
         probe: |view, store| Some(Box::new(shard_probe(view, store).forwarding())),
     }],
-    roles: &[RoleInfo::new("elasticsearch", "Elasticsearch node").storing_data().shared()],
+    roles: &[RoleInfo::new("elasticsearch", "Elasticsearch node").shared()],
     exempt: &[],
     failures: FAILURES,
     tunings: TUNINGS,

@@ -22,7 +22,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     sessions: &[],
     services: SERVICES,
     shards: &[],
-    roles: &[RoleInfo::new("etcd", "etcd member").storing_data().shared()],
+    roles: &[RoleInfo::new("etcd", "etcd member").shared()],
     exempt: &[],
     failures: FAILURES,
     tunings: &[],

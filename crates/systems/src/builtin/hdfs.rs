@@ -53,13 +53,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
         probe: |view, store| hadr_hdfs::internal::probe(view, store.group.as_deref()),
     }],
     roles: &[
-        RoleInfo::new("namenode", "NameNode").storing_data().shared(),
+        RoleInfo::new("namenode", "NameNode").shared(),
         RoleInfo::new("secondary-namenode", "Secondary NameNode"),
         RoleInfo::new("zkfc", "ZKFC"),
         RoleInfo::new("router", "router"),
-        RoleInfo::new("journalnode", "JournalNode").storing_data(),
-        RoleInfo::new("filer", "NFS server").storing_data(),
-        RoleInfo::new("datanode", "DataNode").storing_data(),
+        RoleInfo::new("journalnode", "JournalNode"),
+        RoleInfo::new("filer", "NFS server"),
+        RoleInfo::new("datanode", "DataNode"),
     ],
     exempt: &[
         ("sshd", Exemption::Tool),

@@ -53,8 +53,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
         probe: |view, store| Some(Box::new(shard_probe(view, store))),
     }],
     roles: &[
-        RoleInfo::new("kafka-broker", "Kafka broker").storing_data().shared(),
-        RoleInfo::new("kafka-controller", "KRaft controller").storing_data(),
+        RoleInfo::new("kafka-broker", "Kafka broker").shared(),
+        RoleInfo::new("kafka-controller", "KRaft controller"),
     ],
     exempt: &[("kafka-name", Exemption::Address), ("mirrormaker", Exemption::Background)],
     failures: FAILURES,

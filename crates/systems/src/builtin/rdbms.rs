@@ -30,7 +30,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     services: &[],
     shards: &[],
     roles: &[
-        RoleInfo::new("database", "database").storing_data(),
+        RoleInfo::new("database", "database"),
         RoleInfo::new("postgresql", "PostgreSQL"),
         RoleInfo::new("database-manager", "Orchestrator"),
         RoleInfo::new("masterha-manager", "MHA manager"),

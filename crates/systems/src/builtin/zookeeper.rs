@@ -28,7 +28,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     sessions: &[],
     services: SERVICES,
     shards: &[],
-    roles: &[RoleInfo::new("zookeeper", "ZooKeeper").storing_data().shared()],
+    roles: &[RoleInfo::new("zookeeper", "ZooKeeper").shared()],
     exempt: &[
         ("zk-admin", Exemption::Tool),
         ("zk-owner", Exemption::Workload),
