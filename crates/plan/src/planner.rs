@@ -1,6 +1,7 @@
 //! Alternates between search and simulation until a plan passes or none is left.
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
+use hadr_campaign::internal::BATCH;
 
 use crate::choice::{Candidate, Choice, Frame};
 use crate::conflicts::{explain, relax};
@@ -13,7 +14,7 @@ use crate::lab::Lab;
 use crate::lessons::{Evidence, Lessons};
 use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status};
 use crate::search::{Query, Search};
-use crate::verdicts::{BATCH, Passed, Rule, Stop, test};
+use crate::verdicts::{Passed, Rule, Stop, test};
 use crate::{Disaster, Environment, PlanError, what_if};
 
 /// Each rejection rules out its finalist, so the search ends. This bounds how long that takes.

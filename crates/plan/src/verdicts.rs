@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict};
-use hadr_campaign::internal::CellFigures;
+use hadr_campaign::internal::{CellFigures, next_run_count};
 use hadr_campaign::recovery::{Figure, Seconds};
 use hadr_core::engine::time::SimDuration;
 
@@ -19,7 +19,6 @@ use crate::{Disaster, PlanError};
 
 /// Two misses in two runs already rule a design out.
 pub(crate) const SCREENING_RUNS: u64 = 2;
-pub(crate) const BATCH: u64 = 10;
 /// Longer than TCP and HDFS take to give up on a lost host, so it may never end.
 const LASTING_DEGRADATION: SimDuration = SimDuration::from_secs(1_200);
 const DIVERGENCE: u8 = 3;
@@ -43,11 +42,8 @@ impl Rule {
     }
 
     fn next_count(&self, runs: u64) -> Option<u64> {
-        let more = runs + (runs / 4).max(1).next_multiple_of(BATCH);
-        let needed = self.confidence.runs_needed() as u64;
-        self.max_runs
-            .filter(|limit| runs < *limit)
-            .map(|limit| limit.min(if runs < needed { needed } else { more }))
+        let limit = self.max_runs.filter(|limit| runs < *limit)?;
+        Some(next_run_count(runs, self.confidence, limit))
     }
 }
 

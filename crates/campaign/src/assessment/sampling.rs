@@ -6,16 +6,27 @@
 use std::collections::BTreeSet;
 
 use super::recommend::Scope;
-use super::{Answer, Assessment, CellAssessment, CellStatus, TargetVerdict};
+use super::{Answer, Assessment, CellAssessment, CellStatus, Confidence, TargetVerdict};
 use crate::compare::{Comparison, Plan};
 
-const BATCH: u64 = 10;
+/// Runs are added in multiples of this number.
+pub const BATCH: u64 = 10;
+
+/// The number of runs to have next, if `runs` have not decided a verdict.
+///
+/// The sample grows by about a quarter, and pauses at the fewest runs that can confirm a target.
+pub fn next_run_count(runs: u64, confidence: Confidence, limit: u64) -> u64 {
+    let grown = runs + (runs / 4).max(1).next_multiple_of(BATCH);
+    let needed = confidence.runs_needed() as u64;
+    limit.min(if runs < needed { grown.min(needed) } else { grown })
+}
 
 /// The number of runs that each cell should have next, or `None` if no run would help.
 pub(super) fn next_counts(assessment: &Assessment, counts: &[u64]) -> Option<Vec<u64>> {
     let answer = assessment.recommendation.as_ref()?;
     let max_runs = answer.max_runs?;
-    let enough = (assessment.targets.confidence.runs_needed() as u64).next_multiple_of(BATCH);
+    let confidence = assessment.targets.confidence;
+    let enough = confidence.runs_needed() as u64;
 
     // The picks for single classes get only the runs that confirm a clear case.
     let mut scopes = vec![(Scope::All, max_runs)];
@@ -28,8 +39,7 @@ pub(super) fn next_counts(assessment: &Assessment, counts: &[u64]) -> Option<Vec
     scopes.into_iter().find_map(|(scope, limit)| {
         let mut next = counts.to_vec();
         for cell in deciding_cells(assessment, answer, scope, |cell| counts[cell] < limit)? {
-            next[cell] =
-                limit.min(counts[cell] + (counts[cell] / 4).max(1).next_multiple_of(BATCH));
+            next[cell] = next_run_count(counts[cell], confidence, limit);
         }
         Some(next)
     })
