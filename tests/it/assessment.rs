@@ -187,7 +187,7 @@ fn restore_beyond_a_bare_target_is_reported_for_its_class() {
     assert_eq!(answer["for_other_classes"]["design"], "cold", "single loses its data");
 
     let (_, text, status) = compare(&folder, &files, "--rto 1h --rto site=10d");
-    assert!(status == 0 && text.contains("RTO 60 min (site: 10 d)"), "{text}");
+    assert!(status == 0 && text.contains("RTO 1 h (site: 10 d)"), "{text}");
 }
 
 #[test]

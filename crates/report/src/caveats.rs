@@ -16,7 +16,7 @@ use super::jobs::{self, CellJobs};
 use super::run::deliveries;
 use super::run::json::destroyed;
 use super::run::text::hanging;
-use crate::compare::table::duration_text;
+use crate::format::decimal::in_stored_warning;
 
 /// The loss of one kind of pre-existing data in one cell.
 struct CellLoss<'a> {
@@ -39,7 +39,7 @@ fn staleness(cell: &Cell, records: &[Record]) -> Option<Warning> {
     let services = records.iter().flat_map(|record| &record.services);
     let stale = services.filter(|one| Some(one.measure.noticeable) < one.measure.staleness);
     let worst = stale.max_by_key(|service| service.measure.staleness)?;
-    let (name, age) = (&worst.name, duration_text(worst.measure.staleness?));
+    let (name, age) = (&worst.name, in_stored_warning(worst.measure.staleness?));
     let message = format!("reads of {name} were up to {age} out of date ({})", cell.disaster);
     Some(Warning { kind: "staleness", message })
 }

@@ -5,9 +5,9 @@ use hadr_measure::evidence::JobTotals;
 use hadr_runner::Record;
 use hadr_runner::internal::evidence;
 use hadr_systems::warnings::Warning;
+use hadr_text::rounded;
 use serde_json::{Value, json};
 
-use super::compare::table::duration_text;
 use super::format::decimal::seconds;
 
 pub(crate) fn text(jobs: JobTotals) -> String {
@@ -96,7 +96,7 @@ pub(super) fn warnings<'a>(cells: &[CellJobs<'a>]) -> Vec<(&'a str, Warning)> {
             return None;
         }
         parts.extend(worst(|max| max.redone_time.as_nanos()).map(|one| {
-            let time = duration_text(one.max.redone_time);
+            let time = rounded(one.max.redone_time);
             (format!("{time} of container time wasted"), &one.cell.disaster)
         }));
         let by_disaster = parts.chunk_by(|one, next| one.1 == next.1).map(|parts| {

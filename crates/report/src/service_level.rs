@@ -3,9 +3,9 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::service_level::{Degradation, ServiceLevel};
 use hadr_runner::record::Rto;
+use hadr_text::rounded;
 use serde_json::{Value, json};
 
-use super::compare::table::duration_text;
 use super::format::decimal::{moment, seconds};
 
 /// A share with two significant digits, such as `0.75 %`.
@@ -24,8 +24,8 @@ pub(crate) fn degradation_text(degradation: &Degradation) -> String {
     format!(
         "{} of requests took {} longer, for {}{end}",
         share_text(share_ppm),
-        duration_text(added_delay),
-        duration_text(duration)
+        rounded(added_delay),
+        rounded(duration)
     )
 }
 
@@ -35,7 +35,7 @@ pub(crate) fn rto_text(level: &ServiceLevel) -> Option<String> {
         return Some("unknown (no client)".to_owned());
     }
     let worst = level.interruptions[level.worst()?];
-    let length = duration_text(worst.length());
+    let length = rounded(worst.length());
     Some(match (worst.is_open, worst.is_partial) {
         (true, true) => format!("partly down (> {length})"),
         (true, false) => format!("not recovered (> {length})"),
@@ -50,13 +50,13 @@ pub(crate) fn notes(level: &ServiceLevel) -> Vec<String> {
     let mut notes = Vec::new();
     if let [first, _, ..] = &level.interruptions[..] {
         let later = level.interruptions[1..].iter().take(LISTED_MAX).map(|one| {
-            let after = duration_text(one.from.since(first.from));
-            format!(", then {} at +{after}", duration_text(one.length()))
+            let after = rounded(one.from.since(first.from));
+            format!(", then {} at +{after}", rounded(one.length()))
         });
         let count = level.interruptions.len();
         notes.push(format!(
             "{count} interruptions: {}{}{}",
-            duration_text(first.length()),
+            rounded(first.length()),
             String::from_iter(later),
             if LISTED_MAX + 1 < count { " and more" } else { "" }
         ));

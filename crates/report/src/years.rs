@@ -5,9 +5,10 @@ use hadr_campaign::long_horizon::EpisodeRun;
 use hadr_campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
 use hadr_campaign::long_horizon::splitting::DEPTH_MAX;
 use hadr_runner::record::ServiceRecord;
+use hadr_text::rounded;
 use serde_json::{Value, json};
 
-use super::compare::annual::{downtime_text, percent};
+use super::compare::annual::percent;
 use super::format::columns::table;
 use super::format::decimal::seconds;
 use super::format::paint::{Ink, Paint};
@@ -35,11 +36,7 @@ fn downtime(service: &Service<'_>) -> String {
     let more = if 0 < service.never_back { "> " } else { "" };
     match service.worst {
         None => "no outage".to_string(),
-        Some(_) => format!(
-            "{more}{} ± {}",
-            downtime_text(service.away),
-            downtime_text(service.give_or_take)
-        ),
+        Some(_) => format!("{more}{} ± {}", rounded(service.away), rounded(service.give_or_take)),
     }
 }
 

@@ -1,5 +1,9 @@
 //! Formats text for people. Every layer that writes a sentence uses these forms.
 
+mod duration;
+
+pub use duration::{exact, rounded};
+
 /// Columns of a terminal screen.
 pub const WIDTH: usize = 100;
 

@@ -1,19 +1,9 @@
 //! Renders each design's annual availability and downtime as a text table.
 
 use hadr_campaign::year::Year;
-use hadr_core::engine::time::SimDuration;
+use hadr_text::rounded;
 
 use crate::format::paint::{Ink, Paint};
-
-pub(crate) fn downtime_text(span: SimDuration) -> String {
-    let seconds = span.as_nanos() / 1_000_000_000;
-    match seconds {
-        0..600 => format!("{seconds} s"),
-        600..36_000 => format!("{} min", seconds / 60),
-        36_000..864_000 => format!("{} h", seconds / 3_600),
-        _ => format!("{} days", seconds / 86_400),
-    }
-}
 
 /// Formats parts per million as a percentage, such as `99.9876 %`.
 pub(crate) fn percent(ppm: u64) -> String {
@@ -40,9 +30,9 @@ pub(crate) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
     for year in years {
         let (bound, more) = if year.at_least { ("< ", "> ") } else { ("", "") };
         let availability = format!("{bound}{}", percent(year.available_ppm()));
-        let margin = if 1 < runs { downtime_text(year.give_or_take) } else { "?".to_owned() };
-        let downtime = format!("{more}{} ± {margin}", downtime_text(year.away));
-        let p95 = format!("{more}{}", downtime_text(year.away_in_a_bad_year));
+        let margin = if 1 < runs { rounded(year.give_or_take) } else { "?".to_owned() };
+        let downtime = format!("{more}{} ± {margin}", rounded(year.away));
+        let p95 = format!("{more}{}", rounded(year.away_in_a_bad_year));
         let mostly = match year.mostly.as_str() {
             "" => String::new(),
             disaster => paint.with(Ink::Faint, &format!("  mainly {disaster}")),

@@ -2,8 +2,8 @@
 
 use hadr_campaign::decision::{Choice, Decision};
 use hadr_core::engine::time::SimDuration;
+use hadr_text::rounded;
 
-use super::annual::downtime_text;
 use crate::format::paint::{Ink, Paint};
 
 const LEGEND: [&str; 4] = [
@@ -29,7 +29,7 @@ pub(crate) fn grouped(n: u64) -> String {
 
 fn span(span: SimDuration, at_least: bool) -> String {
     let more = if at_least { "> " } else { "" };
-    format!("{more}{}", downtime_text(span))
+    format!("{more}{}", rounded(span))
 }
 
 /// Describes the mean time between split brains.

@@ -5,21 +5,14 @@ use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
 use hadr_measure::service_level::ServiceLevel;
 pub(crate) use hadr_text::{WIDTH, paragraph};
 
-use super::table::duration_text;
-
-/// A duration with two or three significant digits.
+/// A result, rounded.
 pub(crate) fn time(Seconds(duration): Seconds) -> String {
-    let tenths = |count: u64, unit| format!("{}.{} {unit}", count / 10, count % 10);
-    let text = match duration.as_millis() {
-        _ if duration.is_zero() => "0".to_owned(),
-        0..10 => tenths(duration.as_nanos().div_ceil(100_000), "ms"),
-        ms @ 10..1_000 => format!("{ms} ms"),
-        ms @ 1_000..10_000 => tenths((ms + 50) / 100, "s"),
-        ms @ 10_000..120_000 => format!("{} s", (ms + 500) / 1_000),
-        ms @ 120_000..600_000 => tenths((ms + 3_000) / 6_000, "min"),
-        600_000.. => duration_text(duration),
-    };
-    text.replace(".0 ", " ")
+    hadr_text::rounded(duration)
+}
+
+/// A target or an interval.
+pub(crate) fn exact(Seconds(duration): Seconds) -> String {
+    hadr_text::exact(duration)
 }
 
 /// A latency in milliseconds with two decimals, without the unit.
@@ -72,9 +65,9 @@ pub fn targets(targets: &Targets) -> String {
         ("RPO", targets.rpo_s, targets.rpo_by_class),
     ];
     let set = both.into_iter().filter_map(|(name, bare, by_class)| {
-        let own = by_class.iter().map(|(class, target)| (class.name(), time(target)));
+        let own = by_class.iter().map(|(class, target)| (class.name(), exact(target)));
         let own = (!by_class.is_empty()).then(|| format!("({})", grouped_by_text(own)));
-        let parts = Vec::from_iter(bare.map(time).into_iter().chain(own));
+        let parts = Vec::from_iter(bare.map(exact).into_iter().chain(own));
         (!parts.is_empty()).then(|| format!("{name} {}", parts.join(" ")))
     });
     Vec::from_iter(set).join(" and ")

@@ -7,6 +7,7 @@ use hadr_campaign::summary::{
 };
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::ServiceRecord;
+use hadr_text::rounded;
 
 use super::annotate;
 use crate::format::decimal::brief;
@@ -153,39 +154,19 @@ fn plain(value: impl Into<String>) -> Entry {
     Entry { value: value.into(), beneath: String::new(), ink: None }
 }
 
-/// Formats a duration with its unit: `2.53 s`, `384 s`, `52 min`, `2.5 h`.
-///
-/// Durations under ten minutes stay in seconds so that they can be compared with timeouts.
-pub(crate) fn duration_text(duration: SimDuration) -> String {
-    let seconds = duration.as_millis() / 1_000;
-    match seconds {
-        _ if duration.is_zero() => "0 s".to_owned(),
-        0..600 => format!("{} s", brief(duration)),
-        600..7_200 => format!("{} min", (seconds + 30) / 60),
-        172_800.. => {
-            let tenths = (seconds + 4_320) / 8_640;
-            format!("{}.{} d", tenths / 10, tenths % 10)
-        }
-        7_200..172_800 => {
-            let tenths = (seconds + 180) / 360;
-            format!("{}.{} h", tenths / 10, tenths % 10)
-        }
-    }
-}
-
 /// Formats a signed duration. A difference that rounds to zero has no sign.
 fn signed_duration_text(nanos: i128) -> String {
     let size = SimDuration::from_nanos(u64::try_from(nanos.abs()).unwrap_or(u64::MAX));
     if brief(size) == brief(SimDuration::ZERO) {
-        return duration_text(SimDuration::ZERO);
+        return rounded(SimDuration::ZERO);
     }
-    format!("{}{}", if nanos < 0 { "-" } else { "+" }, duration_text(size))
+    format!("{}{}", if nanos < 0 { "-" } else { "+" }, rounded(size))
 }
 
 pub(crate) fn rto_text(rto: Rto) -> String {
     match rto {
-        Rto::Lasted(span) => duration_text(span),
-        Rto::LongerThan(span) => format!("> {}", duration_text(span)),
+        Rto::Lasted(span) => rounded(span),
+        Rto::LongerThan(span) => format!("> {}", rounded(span)),
     }
 }
 
@@ -232,7 +213,7 @@ fn rpo(service: &ServiceSummary) -> Entry {
             let beneath = if lost == 0 { String::new() } else { format!("≤ {lost} writes") };
             let more = if service.rpo_at_least { "≥ " } else { "" };
             Entry {
-                value: format!("{more}{}", duration_text(age)),
+                value: format!("{more}{}", rounded(age)),
                 beneath,
                 ink: (lost != 0).then_some(Ink::Bad),
             }
@@ -273,9 +254,9 @@ pub(crate) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<O
         let is_open = seen.clone().any(|resource| resource.dual_is_open);
         let longest = seen.map(|resource| resource.dual_belief_most).max()?;
         let window = (grade == 1).then(|| match longest.as_millis() {
-            _ if is_open => format!("> {}", duration_text(longest)),
+            _ if is_open => format!("> {}", rounded(longest)),
             0..1_000 => "< 1 s".to_owned(),
-            1_000.. => duration_text(longest),
+            1_000.. => rounded(longest),
         });
         (0 < share.events).then_some(ObservedGrade { grade, name: GRADES[grade], share, window })
     })
@@ -324,17 +305,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_use_readable_units() {
-        let millis = [0, 2_531, 599_000, 600_000, 3_114_000, 7_200_000, 8_990_000];
-        assert_eq!(
-            millis.map(SimDuration::from_millis).map(duration_text),
-            ["0 s", "2.53 s", "599 s", "10 min", "52 min", "2.0 h", "2.5 h"]
-        );
-    }
-
-    #[test]
     fn differences_are_signed_unless_zero() {
         let nanos = [-1_250_000_000, -1, 3_114_000_000_000];
-        assert_eq!(nanos.map(signed_duration_text), ["-1.25 s", "0 s", "+52 min"]);
+        assert_eq!(nanos.map(signed_duration_text), ["-1.3 s", "0", "+52 min"]);
     }
 }

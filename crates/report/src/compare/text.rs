@@ -5,12 +5,13 @@ use hadr_campaign::layout::Layout;
 use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
+use hadr_text::rounded;
 
 use super::annual::years;
 use super::decision::decision;
 use super::overview::{NO_OUTAGE, Overview, OverviewCell, assessed_overviews, not_applicable};
 use super::risks::critical_risks;
-use super::table::{Entry, Row, Table, assessed_tables, duration_text};
+use super::table::{Entry, Row, Table, assessed_tables};
 use super::{brief, conclusion, figures, impact, planes_text};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
@@ -317,7 +318,7 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
             .iter()
             .filter(|(_, span)| 0 < share(span.as_nanos()))
             .map(|(phase, span)| {
-                let (phase, mean) = (display_label(phase), duration_text(*span));
+                let (phase, mean) = (display_label(phase), rounded(*span));
                 format!("{phase} {mean} {}", bar(span.as_nanos(), whole, 6))
             })
             .collect();

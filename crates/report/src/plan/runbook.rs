@@ -7,9 +7,9 @@ use hadr_plan::Disaster;
 use hadr_plan::design::System;
 use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, Plan};
 
-use super::wording::{self, exact, number};
+use super::wording::{self, number};
 use super::{Report, scenarios};
-use crate::compare::figures::{figure, time};
+use crate::compare::figures::{exact, figure, time};
 use crate::format::markdown::text;
 use crate::plan_stamp::{self, Syntax};
 

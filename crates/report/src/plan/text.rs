@@ -6,10 +6,10 @@ use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::recovery::{FailureClass, FigureKind};
 use hadr_plan::outcome::{ApplicationPlan, Basis, DisasterResult, Measured, Outcome, Plan, Status};
 
-use super::wording::{self, exact, money, number};
+use super::wording::{self, money, number};
 use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
 use crate::compare::decision::grouped;
-use crate::compare::figures::{figure, paragraph, time};
+use crate::compare::figures::{exact, figure, paragraph, time};
 use crate::format::columns::table;
 use crate::format::paint::{Ink, Paint};
 

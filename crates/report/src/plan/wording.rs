@@ -1,7 +1,7 @@
 //! The English phrases for the parts of a plan.
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
-use hadr_campaign::recovery::{FailureClass, Seconds};
+use hadr_campaign::recovery::FailureClass;
 use hadr_plan::design::Timeouts;
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
@@ -11,7 +11,7 @@ use hadr_plan::outcome::{
 use hadr_plan::{Disaster, Protection};
 
 use crate::compare::decision::grouped;
-use crate::compare::figures::{figure, time};
+use crate::compare::figures::{exact, figure, time};
 use crate::format::labels::display_label;
 
 /// A list of more names than this is cut short.
@@ -24,17 +24,6 @@ pub(super) fn money(amount: u64, outcome: &Outcome) -> String {
 /// With at most three decimals.
 pub(super) fn number(value: f64) -> String {
     format!("{value:.3}").trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-/// A target or an interval: exact if it is a whole number of a usual unit.
-pub(super) fn exact(duration: Seconds) -> String {
-    let ms = duration.0.as_millis();
-    let units = [(86_400_000, 3, "d"), (3_600_000, 1, "h"), (60_000, 1, "min"), (1_000, 1, "s")];
-    match units.into_iter().find(|(unit, least, _)| unit * least <= ms && ms.is_multiple_of(*unit))
-    {
-        Some((unit, _, name)) => format!("{} {name}", ms / unit),
-        None => time(duration),
-    }
 }
 
 pub(super) const fn measure(measure: Measure) -> &'static str {

@@ -5,6 +5,7 @@
 
 use hadr_campaign::summary::ServiceSummary;
 use hadr_core::engine::time::SimDuration;
+use hadr_text::rounded;
 use plotters::style::{RGBColor, WHITE};
 
 use super::canvas::{
@@ -12,7 +13,6 @@ use super::canvas::{
 };
 use super::scale::Scale;
 use super::{Line, Table};
-use crate::compare::table::duration_text;
 use crate::format::labels::display_label;
 
 const WIDTH: u32 = 1_000;
@@ -152,15 +152,15 @@ fn bars(
         if from + 44 < to {
             let middle = (i32::midpoint(from, to), top + 13);
             let style = LabelStyle::new(11, text_colour_on(colour), Anchor::Middle);
-            canvas.text(middle, &duration_text(*span), style)?;
+            canvas.text(middle, &rounded(*span), style)?;
         }
     }
     let end = (scale.position(reached) + 8, top + 13);
     let recovered = service.noticed.events.saturating_sub(service.censored);
     let text = if recovered < service.runs {
-        format!("{} ({recovered} of {} runs)", duration_text(reached), service.runs)
+        format!("{} ({recovered} of {} runs)", rounded(reached), service.runs)
     } else {
-        duration_text(reached)
+        rounded(reached)
     };
     canvas.text(end, &text, LabelStyle::new(12, DARK, Anchor::Left))
 }

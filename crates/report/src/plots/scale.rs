@@ -3,35 +3,35 @@
 use hadr_core::engine::random::floats;
 use hadr_core::engine::time::SimDuration;
 
-/// Tick values in nanoseconds, with their labels.
-const TICKS: [(u64, &str); 27] = [
-    (1_000_000, "1 ms"),
-    (10_000_000, "10 ms"),
-    (100_000_000, "0.1 s"),
-    (200_000_000, "0.2 s"),
-    (500_000_000, "0.5 s"),
-    (1_000_000_000, "1 s"),
-    (2_000_000_000, "2 s"),
-    (3_000_000_000, "3 s"),
-    (4_000_000_000, "4 s"),
-    (5_000_000_000, "5 s"),
-    (10_000_000_000, "10 s"),
-    (20_000_000_000, "20 s"),
-    (30_000_000_000, "30 s"),
-    (40_000_000_000, "40 s"),
-    (60_000_000_000, "1 min"),
-    (120_000_000_000, "2 min"),
-    (180_000_000_000, "3 min"),
-    (300_000_000_000, "5 min"),
-    (600_000_000_000, "10 min"),
-    (1_200_000_000_000, "20 min"),
-    (1_800_000_000_000, "30 min"),
-    (3_600_000_000_000, "1 h"),
-    (7_200_000_000_000, "2 h"),
-    (14_400_000_000_000, "4 h"),
-    (28_800_000_000_000, "8 h"),
-    (86_400_000_000_000, "1 day"),
-    (604_800_000_000_000, "1 week"),
+/// Tick values in milliseconds, from 1 ms to a week.
+const TICKS_MS: [u64; 27] = [
+    1,
+    10,
+    100,
+    200,
+    500,
+    1_000,
+    2_000,
+    3_000,
+    4_000,
+    5_000,
+    10_000,
+    20_000,
+    30_000,
+    40_000,
+    60_000,
+    120_000,
+    180_000,
+    300_000,
+    600_000,
+    1_200_000,
+    1_800_000,
+    3_600_000,
+    7_200_000,
+    14_400_000,
+    28_800_000,
+    86_400_000,
+    604_800_000,
 ];
 
 /// Maps durations to pixel positions.
@@ -102,21 +102,16 @@ impl Scale {
     }
 
     fn candidates(&self) -> Vec<(SimDuration, String)> {
+        let usual = TICKS_MS.map(SimDuration::from_millis);
         if !self.linear {
-            let tick =
-                |(ns, label): &(u64, &str)| (SimDuration::from_nanos(*ns), (*label).to_owned());
-            return TICKS.iter().map(tick).collect();
+            return usual.map(|span| (span, hadr_text::exact(span))).into();
         }
         // Use the smallest step that gives at most eight intervals.
-        let step = TICKS.iter().map(|(ns, _)| *ns).find(|step| self.fits(*step, 8));
-        let step = SimDuration::from_nanos(step.unwrap_or(TICKS[TICKS.len() - 1].0));
+        let step = usual.into_iter().find(|step| self.high - self.low <= ns(*step) * 8.0);
+        let step = step.unwrap_or(usual[usual.len() - 1]);
         let first = self.first(step);
         let ticks = (first..=first + 8).map(|n| step.times(n));
         ticks.map(|span| (span, format!("{span} s"))).collect()
-    }
-
-    fn fits(&self, step: u64, at_most: u32) -> bool {
-        self.high - self.low <= ns(SimDuration::from_nanos(step)) * f64::from(at_most)
     }
 
     /// The index of the first multiple of `step` on the axis.

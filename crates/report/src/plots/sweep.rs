@@ -3,13 +3,13 @@
 use hadr_campaign::summary::{Quantile, Rpo, ServiceSummary};
 use hadr_campaign::sweep::Axis;
 use hadr_core::engine::time::SimDuration;
+use hadr_text::rounded;
 use plotters::style::RGBColor;
 
 use super::canvas::{
     Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, render_svg,
 };
 use super::scale::Scale;
-use crate::compare::table::duration_text;
 
 const WIDTH: u32 = 900;
 const LEFT: i32 = 90;
@@ -65,8 +65,8 @@ fn value_text(level: &Estimate) -> String {
     match (level.at, level.open) {
         (SimDuration::ZERO, false) => "0".to_owned(),
         (SimDuration::ZERO, true) => "≥ 0".to_owned(),
-        (span, false) => duration_text(span),
-        (span, true) => format!("> {}", duration_text(span)),
+        (span, false) => rounded(span),
+        (span, true) => format!("> {}", rounded(span)),
     }
 }
 

@@ -8,7 +8,7 @@ use hadr_systems::warnings::Warning;
 use serde_json::{Value, json};
 
 use super::text::plural;
-use crate::compare::table::duration_text;
+use crate::format::decimal::in_stored_warning;
 use crate::format::decimal::seconds;
 
 /// A working mirror stays below this lag.
@@ -27,14 +27,15 @@ fn is_behind(lag: &MirrorLag) -> bool {
 }
 
 fn lag_text(lag: &MirrorLag) -> String {
-    let span = duration_text(lag.lag_max.max(LAG_RESOLUTION));
+    let span = in_stored_warning(lag.lag_max.max(LAG_RESOLUTION));
     let records = plural(lag.backlog_max, "record");
     let mut parts = vec![format!(
         "{} was up to {span} ({records}) behind, which a loss of its source would have cost",
         lag.mirror
     )];
     if NOTABLE_LAG < lag.lag_at_end {
-        let (span, records) = (duration_text(lag.lag_at_end), plural(lag.backlog_at_end, "record"));
+        let (span, records) =
+            (in_stored_warning(lag.lag_at_end), plural(lag.backlog_at_end, "record"));
         parts.push(format!("it was still {span} ({records}) behind at the end"));
     }
     if 0 < lag.never_copied {
@@ -53,7 +54,7 @@ fn consumption_text(group: &Consumption) -> String {
     let skipped =
         group.skipped.map_or("skips not measured".to_owned(), |it| format!("{it} skipped"));
     let read = plural(group.read, "record");
-    let (name, delay) = (&group.consumer, duration_text(group.delay_max));
+    let (name, delay) = (&group.consumer, in_stored_warning(group.delay_max));
     format!(
         "the group of {name} read {read}, up to {delay} after they were sent: {} read twice, \
          {skipped}",

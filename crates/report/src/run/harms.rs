@@ -1,8 +1,7 @@
 //! Describes the staleness of reads, and the harms that a run could not have seen.
 
 use hadr_runner::record::{Record, ResourceRecord, ServiceRecord};
-
-use crate::compare::table::duration_text;
+use hadr_text::rounded;
 
 pub(super) const NOT_MEASURED: &str = "not measured";
 pub(super) const UNAUDITED: &str = "not measured: the service's writes are not read back";
@@ -10,7 +9,7 @@ pub(super) const UNAUDITED: &str = "not measured: the service's writes are not r
 /// Returns `None` unless a read returned an overwritten value.
 pub(super) fn stale_reads(service: &ServiceRecord) -> Option<String> {
     let age = service.measure.staleness.filter(|age| !age.is_zero())?;
-    Some(format!("reads were up to {} out of date", duration_text(age)))
+    Some(format!("reads were up to {} out of date", rounded(age)))
 }
 
 pub(super) fn unmeasured_staleness(service: &ServiceRecord) -> Option<String> {

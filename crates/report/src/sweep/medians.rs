@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use hadr_campaign::summary::{Quantile, Rto};
 use hadr_measure::quantile::Level;
+use hadr_text::rounded;
 
 use super::results::{Row, SweepResults};
-use crate::compare::table::{duration_text, rto_text};
+use crate::compare::table::rto_text;
 use crate::format::columns;
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint};
@@ -64,7 +65,7 @@ pub(super) fn client_wait_notes(results: &SweepResults<'_>) -> Vec<String> {
     let notes = by_service.into_iter().map(|(service, mut waits)| {
         waits.sort_by_key(|wait| wait.duration);
         let longest = waits[waits.len() - 1];
-        let mut range = vec![duration_text(waits[0].duration), duration_text(longest.duration)];
+        let mut range = vec![rounded(waits[0].duration), rounded(longest.duration)];
         range.dedup();
         let text = format!(
             "the clients hide the failover in the RTO of {service}, in {} of {cells} rows. They \

@@ -14,10 +14,10 @@ use hadr_runner::record::{
     Weight,
 };
 use hadr_systems::warnings::Warning;
+use hadr_text::rounded;
 
 use super::json::hex;
-use crate::compare::table::duration_text;
-use crate::format::decimal::{rounded, thousandths};
+use crate::format::decimal::{self, thousandths};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
 use crate::run::harms;
@@ -55,7 +55,7 @@ pub fn run_with(
         format!(" · lineage {}", record.lineage.join("/"))
     };
     let (ended, seed, events) =
-        (duration_text(record.ended_at.since_start()), record.seed, record.events);
+        (rounded(record.ended_at.since_start()), record.seed, record.events);
     line(&mut page, &format!("{title} · seed {seed}{branch} · {ended} simulated, {events} events"));
 
     timeline(&mut page, record, options);
@@ -172,7 +172,7 @@ fn write_timeline_rows(
             Some(span) if options.details || span < SimDuration::from_secs(60) => {
                 format!("+{} s", thousandths(SimTime::START + span))
             }
-            Some(span) => format!("+{}", duration_text(span)),
+            Some(span) => format!("+{}", rounded(span)),
         };
         [thousandths(entry.at), since, abbreviate_names(&entry.who)]
     };
@@ -217,9 +217,10 @@ fn slowest_recovery(page: &mut String, services: &[ServiceRecord], paint: Paint)
 fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let measure = &service.measure;
     let total = measure.requests();
-    let resolution = measure.resolution.map(|span| format!(", one every {} s", rounded(span)));
+    let resolution =
+        measure.resolution.map(|span| format!(", one every {} s", decimal::rounded(span)));
     let (name, rate) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
-    let noticeable = rounded(measure.noticeable);
+    let noticeable = decimal::rounded(measure.noticeable);
     line(page, &format!("{name}  {total} requests{rate}; outage threshold {noticeable} s"));
     let mut row = |label: &str, text: &str| line(page, &format!("  {label:<15}{text}"));
 
@@ -229,37 +230,42 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
             let outage = &measure.outages[worst];
             let (onset, end) = (thousandths(outage.onset), thousandths(outage.to));
             let text = match rto {
-                Rto::Lasted(span) => format!("{} s, from {onset} s to {end} s", rounded(span)),
+                Rto::Lasted(span) => {
+                    format!("{} s, from {onset} s to {end} s", decimal::rounded(span))
+                }
                 Rto::LongerThan(span) if rto != outage.rto => {
                     format!(
                         "> {} s; the run ended during another outage that began at {onset} s",
-                        rounded(span)
+                        decimal::rounded(span)
                     )
                 }
                 Rto::LongerThan(span) => {
                     format!(
                         "> {} s, from {onset} s; not recovered by the end of the run",
-                        rounded(span)
+                        decimal::rounded(span)
                     )
                 }
             };
             let ink = if rto.censored() { Ink::Bad } else { Ink::Strong };
             row("full recovery", &paint.with(ink, &text));
-            let first = measure.rto_first.map_or("none".to_owned(), |span| rounded(span) + " s");
+            let first =
+                measure.rto_first.map_or("none".to_owned(), |span| decimal::rounded(span) + " s");
             row("new requests", &format!("time to first success: {first}"));
         }
     }
     if let Some(gap) = measure.ack_gap {
-        row("ack gap", &format!("up to {} s between acknowledgements", rounded(gap)));
+        row("ack gap", &format!("up to {} s between acknowledgements", decimal::rounded(gap)));
     }
     if let Some(age) = measure.staleness {
-        row("staleness", &format!("reads were up to {} s out of date", rounded(age)));
+        row("staleness", &format!("reads were up to {} s out of date", decimal::rounded(age)));
     } else if service.has_unmeasured_staleness() {
         row("staleness", harms::NOT_MEASURED);
     }
     let unavailable = match measure.outages.len() {
         0 => "none".to_owned(),
-        outages => format!("{} s in {}", rounded(measure.unavailable), plural(outages, "outage")),
+        outages => {
+            format!("{} s in {}", decimal::rounded(measure.unavailable), plural(outages, "outage"))
+        }
     };
     let (failed, unknown) = (measure.failed, measure.unknown);
     row("down or slow", &format!("{unavailable}; {failed} failed, {unknown} with unknown outcome"));
@@ -278,7 +284,7 @@ pub(crate) fn merged_outage_note(service: &ServiceRecord) -> Option<String> {
     let span = service.measure.merged_rto()?;
     Some(format!(
         "full recovery takes {} s if outages with no successful request between them count as one",
-        rounded(span)
+        decimal::rounded(span)
     ))
 }
 
@@ -299,14 +305,15 @@ pub(crate) fn loss_text(loss: &Loss) -> (Ink, String) {
         (Some(SimDuration::ZERO), _) => {
             (Ink::Bad, format!("0 s, but {sum}, all written after the fault"))
         }
-        (Some(age), _) if loss.rpo_at_least => {
-            (Ink::Bad, format!("at least {} s (back to the first writes): {sum}", rounded(age)))
-        }
+        (Some(age), _) if loss.rpo_at_least => (
+            Ink::Bad,
+            format!("at least {} s (back to the first writes): {sum}", decimal::rounded(age)),
+        ),
         (Some(age), _) if age < loss.later => {
-            let (age, later) = (rounded(age), rounded(loss.later));
+            let (age, later) = (decimal::rounded(age), decimal::rounded(loss.later));
             (Ink::Bad, format!("{age} s, plus {later} s of writes after the fault: {sum}"))
         }
-        (Some(age), _) => (Ink::Bad, format!("{} s: {sum}", rounded(age))),
+        (Some(age), _) => (Ink::Bad, format!("{} s: {sum}", decimal::rounded(age))),
         (None, 0) if loss.unaudited == 0 => {
             (Ink::Doubt, "unknown: two nodes still serve conflicting writes".to_owned())
         }
@@ -324,7 +331,7 @@ const PARTS_MAX: usize = 2;
 fn phases(page: &mut String, service: &ServiceRecord, TextOptions { paint, details }: TextOptions) {
     let total = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
     let is_large = |span: SimDuration| total.scaled(1, 100) <= span;
-    let text = |span| if details { rounded(span) + " s" } else { duration_text(span) };
+    let text = |span| if details { decimal::rounded(span) + " s" } else { rounded(span) };
     let phases = if details { &service.phases } else { &summary::phase_totals(&service.phases) };
     let phases = phases.iter().filter(|phase| details || is_large(phase.span));
     let widest = phases.clone().map(|phase| display_label(&phase.name).chars().count()).max();
@@ -380,7 +387,7 @@ fn split_brain_text(record: &Record, resource: &ResourceRecord) -> (Ink, Vec<Str
             (Ink::Bad, Some(format!("divergence: {counts}")))
         }
     };
-    let dual = duration_text(found.dual_belief);
+    let dual = rounded(found.dual_belief);
     let more = if found.dual_is_open { "> " } else { "" };
     let dual_active =
         (!found.dual_belief.is_zero()).then(|| format!("dual active for {more}{dual}"));

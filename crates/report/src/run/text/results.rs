@@ -4,10 +4,10 @@ use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::internal::{events_named, evidence};
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
+use hadr_text::rounded;
 use hadr_yarn::internal::JOB_TOTALS;
 
 use super::{hanging, line, loss_text, merged_outage_note, missing_phases_note, plural};
-use crate::compare::table::duration_text;
 use crate::format::columns;
 use crate::format::paint::{Ink, Paint};
 use crate::run::{deliveries, harms};
@@ -85,7 +85,7 @@ fn full_recovery(measure: &ServiceMeasure, level: &ServiceLevel) -> String {
         _ if !level.unobserved.is_zero() => "unknown".to_owned(),
         _ if level.is_down() => "not reached".to_owned(),
         (None, _) => "-".to_owned(),
-        (_, Rto::Lasted(span)) => duration_text(span),
+        (_, Rto::Lasted(span)) => rounded(span),
         (_, Rto::LongerThan(_)) => "not reached".to_owned(),
     }
 }
@@ -99,7 +99,7 @@ fn rpo(loss: &Loss, no_loss: &str) -> String {
         (None, _) => format!("unknown (≥ {writes} lost)"),
         (Some(age), _) => {
             let bound = if loss.rpo_at_least { "≥ " } else { "" };
-            format!("{bound}{} ({writes} lost)", duration_text(age))
+            format!("{bound}{} ({writes} lost)", rounded(age))
         }
     }
 }
@@ -107,8 +107,8 @@ fn rpo(loss: &Loss, no_loss: &str) -> String {
 fn downtime(level: &ServiceLevel) -> String {
     match level.downtime() {
         _ if !level.unobserved.is_zero() => "unknown".to_owned(),
-        Rto::Lasted(total) => duration_text(total),
-        Rto::LongerThan(total) => format!("> {}", duration_text(total)),
+        Rto::Lasted(total) => rounded(total),
+        Rto::LongerThan(total) => format!("> {}", rounded(total)),
     }
 }
 
