@@ -9,13 +9,13 @@ use hadr_runner::Record;
 use hadr_runner::record::DestroyedData;
 use hadr_scenario::Scenario;
 use hadr_systems::warnings::{HYPOTHETICAL, Warning, warnings};
+use hadr_text::hanging;
 use serde_json::{Value, json};
 
 use super::format::paint::{Ink, Paint};
 use super::jobs::{self, CellJobs};
 use super::run::deliveries;
 use super::run::json::destroyed;
-use super::run::text::hanging;
 use crate::format::decimal::in_stored_warning;
 
 /// The loss of one kind of pre-existing data in one cell.

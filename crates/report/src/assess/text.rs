@@ -11,11 +11,10 @@ use hadr_check::Severity;
 use super::wording::{self, counted};
 use super::{dr, leftovers, placement};
 use crate::check::text::label;
-use crate::compare::figures::{figure, level, paragraph};
+use crate::compare::figures::{WIDTH, figure, level, paragraph};
 use crate::format::columns::table;
 use crate::format::paint::{Ink, Paint};
 
-const WIDTH: usize = 100;
 /// Without the DR designs.
 const LINES: usize = 42;
 

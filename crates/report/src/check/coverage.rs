@@ -1,9 +1,8 @@
 //! What a result does not cover: services that are left out, and servers that were assumed.
 
 use hadr_import::internal::{AssumedServers, Coverage};
+use hadr_text::{WIDTH, wrap};
 use serde_json::{Value, json};
-
-use super::text::{WIDTH, wrapped};
 
 /// The names of the services, dependencies first. `None` if there are none.
 pub(crate) fn unassessed(coverage: &Coverage) -> Option<String> {
@@ -32,7 +31,7 @@ pub fn text(coverage: &Coverage) -> String {
         assumed(coverage).map(|servers| format!("assumed, so redundancy is unknown: {servers}")),
         coverage.assumed_placement.map(|placement| format!("assumed: {placement}")),
     ];
-    let rows = rows.iter().flatten().map(|row| wrapped(row, WIDTH - 2).join("\n  ") + "\n");
+    let rows = rows.iter().flatten().map(|row| wrap(row, WIDTH - 2).join("\n  ") + "\n");
     rows.collect()
 }
 

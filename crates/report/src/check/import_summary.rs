@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use hadr_assess::inspection::Inspection;
 use hadr_import::{PathImport, name_list};
+use hadr_text::{WIDTH, wrap};
 
-use super::text::{WIDTH, wrapped};
 use crate::run::text::plural;
 
 /// Leaves room for the other rows on a screen of 24 lines.
@@ -79,5 +79,5 @@ pub fn files(import: &PathImport) -> String {
 }
 
 fn row(label: &str, text: &str) -> String {
-    wrapped(&format!("{label}: {text}"), WIDTH - 2).join("\n  ")
+    wrap(&format!("{label}: {text}"), WIDTH - 2).join("\n  ")
 }

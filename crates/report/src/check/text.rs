@@ -4,12 +4,11 @@
 use hadr_check::cut_sets::Cut;
 use hadr_check::internal::{Mistake, count_mistakes, mistakes};
 use hadr_check::{CheckReport, Finding, Goal, Proof, Severity};
+use hadr_text::{WIDTH, wrap};
 
 use crate::format::paint::{Ink, Paint};
 use crate::run::text::plural;
 
-/// The maximum line width, except for the user's own values.
-pub(super) const WIDTH: usize = 100;
 /// The column at which text starts after a label.
 const INDENT: usize = 11;
 
@@ -129,7 +128,7 @@ enum Lines {
 
 fn row(label: &str, text: &str, lines: Lines) -> String {
     let lines = match lines {
-        Lines::Wrapped => wrapped(text, WIDTH - INDENT),
+        Lines::Wrapped => wrap(&text.replace('\n', " "), WIDTH - INDENT),
         Lines::Verbatim => {
             let below = text.split_once(" = ").map_or(0, |(key, _)| key.chars().count() + 3);
             let lines = text.lines().map(str::trim).enumerate();
@@ -144,24 +143,6 @@ fn row(label: &str, text: &str, lines: Lines) -> String {
         text.push('\n');
     }
     text
-}
-
-/// Wraps text to `width` characters without splitting words.
-pub(super) fn wrapped(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    let words = Vec::from_iter(text.split_whitespace());
-    // A unit stays on the same line as its number.
-    let is_unit = |word: &str| matches!(word.trim_end_matches(['.', ',', ')']), "s" | "ms");
-    for word in words.chunk_by(|_, next| is_unit(next)).map(|chunk| chunk.join(" ")) {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
-                line.push(' ');
-                line.push_str(&word);
-            }
-            _ => lines.push(word),
-        }
-    }
-    lines
 }
 
 /// The name of a goal in text output. JSON output uses `Goal::name`.
@@ -194,9 +175,9 @@ fn goals(goals: &[Goal], paint: Paint) -> String {
     let (cause, effect) = ("If these hosts fail", "This stops working");
     let available = WIDTH.saturating_sub(widest.max(effect.len()) + 4).max(40);
     let causes = Vec::from_iter(rows.iter().map(|(_, cut)| {
-        let mut lines = wrapped(&hosts(cut), available);
+        let mut lines = wrap(&hosts(cut), available);
         for remark in failure_domains(cut) {
-            lines.extend(wrapped(&remark, available - 2).iter().map(|line| format!("  {line}")));
+            lines.extend(wrap(&remark, available - 2).iter().map(|line| format!("  {line}")));
         }
         lines
     }));
@@ -205,7 +186,7 @@ fn goals(goals: &[Goal], paint: Paint) -> String {
     let heading = format!("{cause:<width$}    {effect}");
     let mut text = format!("\n{}\n", paint.with(Ink::Strong, &heading));
     for ((names, _), causes) in rows.iter().zip(&causes) {
-        let effects = wrapped(names, WIDTH - width - 4);
+        let effects = wrap(names, WIDTH - width - 4);
         for index in 0..causes.len().max(effects.len()) {
             let [cause, effect] =
                 [causes, &effects].map(|lines| lines.get(index).map_or("", String::as_str));
@@ -272,11 +253,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keeps_units_with_their_numbers() {
-        assert_eq!(wrapped("after 30 s.", 9), ["after", "30 s."]);
-    }
-
-    #[test]
     fn wraps_remarks_but_not_settings() {
         let long = ["word"; 20].join(" ");
         let text = fix_rows(&format!("a = {long}\n({long})\nb = 1"));
@@ -327,8 +303,7 @@ If these hosts fail            This stops working
     }
 
     #[test]
-    fn wraps_words_and_aligns_continuations() {
-        assert_eq!(wrapped("one two three", 7), ["one two", "three"]);
+    fn aligns_continuations() {
         let text = row("fix", "a.b = sshfence\nshell(/bin/true)", Lines::Verbatim);
         assert_eq!(text, "  fix      a.b = sshfence\n                 shell(/bin/true)\n");
     }

@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use hadr_campaign::assessment::{Assessment, CellStatus, ClassFigures, DesignAssessment};
 use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::Summary;
+use hadr_text::wrap_name;
 
 use super::conclusion::{GRADES, headline, reasons, section};
 use super::decision::grouped;
 use super::figures::{WIDTH, figure, level, ms, paragraph, redone_writes, sum, time};
-use super::text::{wrap_heading, write_line};
+use super::text::write_line;
 use crate::format::paint::{Ink, Paint};
 use crate::run::text::{TextOptions, plural};
 
@@ -63,7 +64,7 @@ fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> Strin
     let widths = Vec::from_iter(columns.iter().map(widest));
     let room = WIDTH.saturating_sub(widths.iter().map(|width| width + 2).sum());
     let wrap = |name: &String| {
-        let mut lines = wrap_heading(name, room);
+        let mut lines = wrap_name(name, room);
         lines.iter_mut().skip(1).for_each(|line| line.insert_str(0, "  "));
         lines
     };

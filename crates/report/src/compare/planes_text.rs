@@ -2,12 +2,13 @@
 
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::summary::Summary;
+use hadr_text::wrap_name;
 
 use super::annotate;
 use super::figures::{level, paragraph};
 use super::overview::{OverviewCell, flags, overview_cell};
 use super::planes::{PlaneRow, rows};
-use super::text::{run_range, wrap_heading, write_line};
+use super::text::{run_range, write_line};
 use crate::format::paint::{Ink, Paint};
 
 const HEADING_WIDTH: usize = 10;
@@ -63,7 +64,7 @@ pub(super) fn table(summary: &Summary, assessment: &Assessment, paint: Paint) ->
     }
     let mut disasters = Vec::from_iter(summary.cells.iter().map(|cell| cell.disaster.as_str()));
     disasters.dedup();
-    let headings = Vec::from_iter(disasters.iter().map(|name| wrap_heading(name, HEADING_WIDTH)));
+    let headings = Vec::from_iter(disasters.iter().map(|name| wrap_name(name, HEADING_WIDTH)));
     let mut lines: Vec<(String, Vec<Entry>)> = Vec::new();
     for height in (0..headings.iter().map(Vec::len).max().unwrap_or(0)).rev() {
         let parts = headings.iter().map(|parts| parts.iter().nth_back(height).cloned());

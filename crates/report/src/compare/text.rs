@@ -6,6 +6,7 @@ use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
 use hadr_text::rounded;
+use hadr_text::wrap_name;
 
 use super::annual::years;
 use super::decision::decision;
@@ -193,7 +194,7 @@ fn write_overview(page: &mut String, overview: Overview, unaffected: &str, paint
     let names = overview.rows.iter().map(|(name, _)| width(name));
     let names = names.max().unwrap_or(0).max(width(overview.corner));
     let headings: Vec<_> =
-        overview.columns.iter().map(|name| wrap_heading(name, HEADING_WIDTH)).collect();
+        overview.columns.iter().map(|name| wrap_name(name, HEADING_WIDTH)).collect();
     let mut widths: Vec<usize> = headings
         .iter()
         .map(|lines| lines.iter().map(|line| width(line)).max().unwrap_or(0))
@@ -235,20 +236,6 @@ fn write_overview(page: &mut String, overview: Overview, unaffected: &str, paint
         let line = format!("  {prefix:25} {}", names.join("  "));
         page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line)));
     }
-}
-
-/// Wraps a name at its hyphens.
-pub(crate) fn wrap_heading(name: &str, columns: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    for part in name.split_inclusive('-') {
-        match lines.last_mut() {
-            Some(line) if line.is_empty() || width(line) + width(part) <= columns => {
-                line.push_str(part);
-            }
-            Some(_) | None => lines.push(part.to_owned()),
-        }
-    }
-    lines
 }
 
 fn write_table(page: &mut String, table: &Table, paint: Paint) {

@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 
 use hadr_campaign::summary::{Quantile, Rto};
 use hadr_measure::quantile::Level;
-use hadr_text::rounded;
+use hadr_text::{hanging, rounded};
 
 use super::results::{Row, SweepResults};
 use crate::compare::table::rto_text;
 use crate::format::columns;
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint};
-use crate::run::text::hanging;
 
 /// Tabulates the medians with their intervals, or says how many runs those need.
 pub(super) fn table(results: &SweepResults<'_>, paint: Paint) -> Option<String> {

@@ -14,16 +14,13 @@ use hadr_runner::record::{
     Weight,
 };
 use hadr_systems::warnings::Warning;
-use hadr_text::rounded;
+use hadr_text::{hanging, rounded};
 
 use super::json::hex;
 use crate::format::decimal::{self, thousandths};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
 use crate::run::harms;
-
-/// Long messages wrap at this column.
-const WIDTH: usize = 100;
 
 /// Options for text reports.
 #[derive(Clone, Copy, Debug)]
@@ -86,27 +83,6 @@ pub fn run_with(
 fn line(page: &mut String, text: &str) {
     page.push_str(text);
     page.push('\n');
-}
-
-/// Splits text at spaces into lines of at most `width` columns. Longer words stay whole.
-fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split(' ') {
-        match lines.last_mut() {
-            Some(last) if last.chars().count() + word.chars().count() < width => {
-                last.extend([" ", word])
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
-}
-
-/// Returns `text` after `prefix`, wrapped with a hanging indent.
-pub(crate) fn hanging(prefix: &str, text: &str) -> String {
-    let indent = prefix.chars().count();
-    let lines = wrap(text, WIDTH.saturating_sub(indent).max(WIDTH / 3));
-    format!("{prefix}{}", lines.join(&format!("\n{:indent$}", "")))
 }
 
 /// Explains the signs in the timeline.
@@ -466,7 +442,7 @@ mod tests {
     fn detailed_report_matches_snapshot_and_fits_width() {
         let page = run(&sample::record(), TextOptions { paint: Paint::PLAIN, details: true });
         expect_file!["../../golden/run.txt"].assert_eq(&page);
-        assert!(page.lines().all(|line| line.chars().count() <= WIDTH));
+        assert!(page.lines().all(|line| line.chars().count() <= hadr_text::WIDTH));
     }
 
     #[test]
@@ -492,7 +468,7 @@ mod tests {
         record.timeline[3].what = "word ".repeat(50);
         record.violations[0].claim = "word ".repeat(50);
         let page = run(&record, TextOptions { paint: Paint::PLAIN, details: false });
-        assert!(page.lines().all(|line| line.chars().count() <= WIDTH), "{page}");
+        assert!(page.lines().all(|line| line.chars().count() <= hadr_text::WIDTH), "{page}");
         assert_eq!(page.matches("word").count(), 100);
     }
 
