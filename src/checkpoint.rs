@@ -10,8 +10,10 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+use hadr_campaign::internal::SavedRuns;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::digest::hash;
+use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -77,6 +79,16 @@ impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
             // After a failed write, resuming repeats the run.
             let _ignored = lock(file).write_all((line + "\n").as_bytes());
         }
+    }
+}
+
+impl SavedRuns for Checkpoint<Record> {
+    fn get(&self, cell: usize, seed: u64) -> Option<Record> {
+        self.finished((cell, seed))
+    }
+
+    fn put(&self, cell: usize, seed: u64, record: &Record) {
+        self.save((cell, seed), &record.clone().without_timeline());
     }
 }
 

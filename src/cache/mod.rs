@@ -10,11 +10,11 @@ mod tests;
 use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use hadr_core::model::Registry;
 use hadr_report::versions::Versions;
-use hadr_runner::run_cache::{Key, Store};
+use hadr_runner::run_cache::{Key, RunCache, Store};
 
 use self::folder::CacheFolder;
 use crate::program_hash::program_hash;
@@ -34,6 +34,12 @@ impl DiskCache {
     pub(crate) fn open(path: PathBuf, bytes_max: u64, registry: &Registry) -> Option<DiskCache> {
         let build = format!("{} {:?}", program_hash()?, Versions::current(registry));
         Some(DiskCache::of_build(CacheFolder { path, bytes_max }, build))
+    }
+
+    /// The cache of a library call: a folder and its size limit in bytes, or none.
+    pub(crate) fn runs_in(folder: Option<(PathBuf, u64)>, registry: &Registry) -> RunCache {
+        let disk = folder.and_then(|(path, bytes)| DiskCache::open(path, bytes, registry));
+        disk.map(|disk| RunCache::new(Arc::new(disk))).unwrap_or_default()
     }
 
     fn of_build(folder: CacheFolder, build: String) -> DiskCache {

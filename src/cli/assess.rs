@@ -2,11 +2,10 @@
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use clap::{Args, value_parser};
-use hadr_assess::simulator::Simulator;
-use hadr_assess::{ClusterAssessment, assess, config_files};
+use hadr_assess::{ClusterAssessment, Request, assess, config_files};
+use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
 use hadr_report::pretty;
@@ -126,24 +125,20 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
 
     let (bar, progress) = step_bar(args.output.style.quiet);
-    let simulator = Simulator {
-        registry: Arc::new(registry),
-        whole_cluster: &inspection.scenario,
+    let silent = Evaluator::new(&registry, &args.cache.runs, args.jobs);
+    let request = Request {
         targets: args.targets.targets(),
-        jobs: args.jobs,
-        cache: &args.cache.runs,
         seeds: args.seed..args.seed + args.runs,
-        progress: &progress,
-        reproduce: &reproduce,
+        dr: args.dr.inputs(),
+        reproduce: reproduce.clone(),
     };
-    let assessed = assess(&inspection, args.dr.inputs(), &simulator)
-        .map_err(|error| Error::of_assessment(error, &reproduce).into());
+    let assessed = assess(&inspection, request, &Evaluator { progress: &progress, ..silent });
+    let assessed = assessed.map_err(|error| Error::of_assessment(error, &reproduce).into());
     bar.finish_and_clear();
-    let mut assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
-    inspection.source.complete_findings(&mut assessment.risks);
+    let assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
 
     let mut document = json::document(&assessment, &title);
-    Versions::current(&simulator.registry).write_to(&mut document);
+    Versions::current(&registry).write_to(&mut document);
     hadr_report::check::coverage::write_to(&inspection.source.coverage(), &mut document);
     write(&args.out, &assessment, &title, &document)?;
     report_to_ci(args, &assessment)?;

@@ -6,62 +6,71 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use hadr_campaign::compare::{Comparison, Plan};
-use hadr_campaign::pool::Pool;
-use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::internal::{Evaluator, Progress, Timelines};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_runner::Record;
 use hadr_runner::run_cache::RunCache;
-use hadr_scenario::Scenario;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::Failure;
 use super::common::print_stderr;
 use super::deadline::Deadline;
-use crate::checkpoint::Checkpoint;
-use crate::compare::replicate::Replicator;
+use crate::compare::replicate::{RUNS, Replicator};
 
-pub(super) struct CampaignOptions<'a> {
-    /// The shard to run.
-    pub(super) part: ShardIndex,
-    /// The thread count. Defaults to all cores.
-    pub(super) jobs: Option<NonZeroUsize>,
-    /// Hides the progress bar.
-    pub(super) quiet: bool,
-    /// Keeps each run's timeline, at a cost in memory.
-    pub(super) timelines: bool,
-    /// Saves finished runs so that the campaign can resume.
-    pub(super) checkpoint: Option<&'a Checkpoint<Record>>,
-    pub(super) cache: &'a RunCache,
-    /// The command that reproduces the campaign.
-    pub(super) reproduce: &'a str,
+/// The progress bar and the Ctrl-C flag of a campaign. The bar is visible only during a batch.
+pub(super) struct Terminal {
+    bar: ProgressBar,
+    progress: Box<Progress<'static>>,
+    stop: Arc<AtomicBool>,
 }
 
-/// Runs a plan. `scenarios` has one entry per cell, which is `None` if the disaster is not
-/// applicable.
-pub(super) fn replicate(
-    plan: Plan,
-    scenarios: &[Option<Arc<Scenario>>],
-    registry: &Registry,
-    options: &CampaignOptions<'_>,
-) -> Result<Comparison, Failure> {
-    let stop = interrupt_flag();
-    let applicable = plan.cells.iter().filter(|cell| cell.scenario.is_ok()).count() as u64;
-    let requested = options.part.size(plan.runs);
-    let bar = progress_bar(applicable * requested, options.quiet);
-    let progress = |done: usize| bar.set_position(done as u64);
-    let pool = Pool { jobs: options.jobs, progress: &progress, stop: &stop };
-    let CampaignOptions { part: shard, timelines, checkpoint, cache, reproduce, .. } = *options;
-    let replicator =
-        Replicator { scenarios, registry, shard, timelines, checkpoint, cache, reproduce };
-    let comparison = replicator.run(plan, &pool);
-    bar.finish_and_clear();
-    let comparison = comparison?;
-    if stop.load(Ordering::Relaxed) {
-        let done = comparison.plan.runs;
-        print_stderr(&format!("interrupted: {done} of {requested} seeds completed"));
+impl Terminal {
+    pub(super) fn new(quiet: bool) -> Terminal {
+        let bar = progress_bar(0, quiet);
+        let shown = bar.clone();
+        let progress = move |step: &str, done, total| {
+            if done == 0 {
+                shown.reset();
+                shown.set_length(total as u64);
+                shown.set_message(step.to_owned());
+            }
+            shown.set_position(done as u64);
+            if done == total {
+                shown.finish_and_clear();
+            }
+        };
+        Terminal { bar, progress: Box::new(progress), stop: interrupt_flag() }
     }
-    Ok(comparison)
+
+    pub(super) fn evaluator<'a>(
+        &'a self,
+        registry: &Registry,
+        cache: &'a RunCache,
+        jobs: Option<NonZeroUsize>,
+    ) -> Evaluator<'a> {
+        let silent = Evaluator::new(registry, cache, jobs);
+        Evaluator { progress: &*self.progress, stop: &self.stop, ..silent }
+    }
+
+    /// Runs a plan without timelines.
+    pub(super) fn replicate(
+        &self,
+        replicator: &Replicator<'_>,
+        plan: Plan,
+    ) -> Result<Comparison, Failure> {
+        let requested = replicator.shard.size(plan.runs);
+        let comparison = replicator.run(plan, Timelines::Discard)?;
+        self.report_interruption(&comparison, requested);
+        Ok(comparison)
+    }
+
+    pub(super) fn report_interruption(&self, comparison: &Comparison, requested: u64) {
+        self.bar.finish_and_clear();
+        if self.stop.load(Ordering::Relaxed) {
+            let done = comparison.plan.runs;
+            print_stderr(&format!("interrupted: {done} of {requested} seeds completed"));
+        }
+    }
 }
 
 /// Reports how many runs were found in a checkpoint, if any.
@@ -96,6 +105,7 @@ pub(super) fn interrupt_flag() -> Arc<AtomicBool> {
 pub(super) fn was_interrupted() -> bool {
     interrupt_flag().load(Ordering::Relaxed)
 }
+
 /// A bar for work in several steps, and the function that shows a step's name, progress and total.
 pub(super) fn step_bar(quiet: bool) -> (ProgressBar, impl Fn(&str, usize, usize) + Send + Sync) {
     let bar = progress_bar(0, quiet);
@@ -110,8 +120,8 @@ pub(super) fn step_bar(quiet: bool) -> (ProgressBar, impl Fn(&str, usize, usize)
 }
 
 pub(super) fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {
-    let bar = ProgressBar::new(runs);
-    let style = "{bar:40} {pos}/{len} runs, {eta} remaining";
+    let bar = ProgressBar::new(runs).with_message(RUNS);
+    let style = "{bar:40} {pos}/{len} {msg}, {eta} remaining";
     if let Ok(style) = ProgressStyle::with_template(style) {
         bar.set_style(style);
     }

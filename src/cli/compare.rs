@@ -5,34 +5,32 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, value_parser};
-use hadr_campaign::assessment::{Assessment, Evaluation};
-use hadr_campaign::compare::{Comparison, Plan};
+use hadr_campaign::Evaluation;
+use hadr_campaign::compare::Comparison;
 use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
-use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
 use hadr_report::command_line::program;
+use hadr_report::compare::json;
 use hadr_report::compare::page::Language;
-use hadr_report::compare::runs_csv::{self, Labels};
-use hadr_report::compare::text::Assessed;
-use hadr_report::compare::{planes, text};
-use hadr_report::hypothetical::Hypothetical;
+use hadr_report::compare::results::{CompareResults, PageInputs, Provenance};
+use hadr_report::compare::text::run_range;
+use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 use hadr_report::versions::model_versions;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 
 use super::cache::CacheArgs;
-use super::campaign::{CampaignOptions, replicate};
+use super::campaign::Terminal;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
 use super::compare_targets::TargetArgs;
 use super::sharding::{Campaign, ShardArgs};
-use super::{Failure, Outcome, compare_gate, compare_page};
+use super::{Failure, Outcome, compare_gate, screening};
 use crate::builtin;
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::compare::availability::check_availability;
-use crate::compare::evaluate::Evaluator;
+use crate::compare::driver::Driver;
 use crate::compare::grid::Grid;
 use crate::compare::replicate::RUNS_MAX;
 use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
@@ -190,10 +188,6 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
     found.ok_or_else(|| format!("expected {}", Language::ALL.map(Language::code).join(" or ")))
 }
 
-/// Above this run count, timelines are discarded and the few runs that the report shows are
-/// repeated.
-const TIMELINE_RUNS_MAX: u64 = 20;
-
 impl CompareArgs {
     pub(super) fn spec(&self) -> CompareSpec {
         CompareSpec {
@@ -220,22 +214,6 @@ impl CompareArgs {
         self.spec().runs
     }
 
-    /// Whether to print only the conclusions: for a choice among DR designs, or without faults.
-    fn is_brief(&self, summary: &Summary, assessment: &Assessment) -> bool {
-        let are_deployable = Hypothetical::of_assessment(assessment).note().is_none();
-        let is_choice = assessment.targets.are_set()
-            || are_deployable
-                && 1 < assessment.designs.len()
-                && assessment.classes.iter().any(|class| class.is_site_level());
-        let is_uneventful = assessment.inject_command.is_some()
-            && summary.cells.iter().all(|cell| cell.passed == cell.runs());
-        self.may_abridge() && (is_choice || is_uneventful)
-    }
-
-    const fn may_abridge(&self) -> bool {
-        !self.details && self.fail_if_worse.is_empty()
-    }
-
     pub(super) fn reproduce(&self) -> String {
         self.spec().reproduce()
     }
@@ -253,9 +231,8 @@ impl CompareArgs {
         &self,
         campaign: &Campaign<'_>,
         grid: &Grid,
-        checkpoint: Option<&Checkpoint<Record>>,
+        simulate: impl FnOnce() -> Result<Comparison, Failure>,
     ) -> Result<Option<Comparison>, Failure> {
-        let simulate = || self.simulate(grid, campaign.registry, checkpoint);
         if self.parts.shard.is_none() && self.parts.merged.is_empty() {
             return simulate().map(Some);
         }
@@ -271,46 +248,19 @@ impl CompareArgs {
         self.parts.merged.is_empty().then(open).inspect(|checkpoint| self.parts.adopt(checkpoint))
     }
 
-    /// Runs some cells and seeds of the grid.
-    pub(super) fn run_batch(
+    /// Runs the whole grid, and says whether it was interrupted or reached its precision.
+    pub(super) fn sample(
         &self,
-        plan: Plan,
-        grid: &Grid,
-        registry: &Registry,
-        checkpoint: Option<&Checkpoint<Record>>,
+        driver: &Driver<'_>,
+        terminal: &Terminal,
     ) -> Result<Comparison, Failure> {
-        let reproduce = self.reproduce();
-        let (jobs, quiet) = (self.jobs, self.output.style.quiet);
-        let part = self.parts.part();
-        let timelines = self.parts.shard.is_none()
-            && self.runs().max(plan.root - self.seed + plan.runs) <= TIMELINE_RUNS_MAX;
-        let cache = &self.folder.cache.runs;
-        let options = CampaignOptions {
-            part,
-            jobs,
-            quiet,
-            timelines,
-            checkpoint,
-            cache,
-            reproduce: &reproduce,
-        };
-        replicate(plan, &grid.scenarios, registry, &options)
-    }
-
-    /// Runs the whole grid, without the runs that targets add.
-    pub(super) fn simulate(
-        &self,
-        grid: &Grid,
-        registry: &Registry,
-        checkpoint: Option<&Checkpoint<Record>>,
-    ) -> Result<Comparison, Failure> {
-        let run = |plan| self.run_batch(plan, grid, registry, checkpoint);
-        let Sample { comparison, is_precise, .. } = grid.sample(&self.spec(), registry, run)?;
+        let Sample { comparison, is_precise, .. } = driver.sample()?;
+        terminal.report_interruption(&comparison, self.parts.part().size(self.runs()));
         if let (Some(percent), Some(is_precise)) = (self.precision, is_precise)
             && !(is_precise && self.output.style.quiet)
         {
             let was = if is_precise { "was" } else { "was not" };
-            let runs = text::run_range(comparison.fewest_runs(), comparison.plan.runs);
+            let runs = run_range(comparison.fewest_runs(), comparison.plan.runs);
             print_stderr(&format!("--precision {percent} {was} reached after {runs}"));
         }
         Ok(comparison)
@@ -343,26 +293,27 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         out: (&args.folder.out, &args.output.style),
     };
     let checkpoint = args.resume(&grid);
-    let gathered = args.gather(&campaign, &grid, checkpoint.as_ref());
-    let gathered = args.ci.report_on_error(gathered, &grid.designs[0].file, args.reproduce())?;
-    let Some(comparison) = gathered else { return Ok(()) };
-    let cache = &args.folder.cache.runs;
-    for design in grid.designs.iter().filter(|_| args.parts.other_release.is_none()) {
-        let checked = check_availability(design, &comparison, &registry, cache, &args.reproduce());
-        args.ci.report_on_error(
-            checked.map_err(Failure::from),
-            &design.file,
-            design.command(None),
-        )?;
-    }
+    let terminal = Terminal::new(args.output.style.quiet);
+    let evaluator = terminal.evaluator(&registry, &args.folder.cache.runs, args.jobs);
+    let mut driver = Driver::new(spec, &grid, evaluator, args.parts.part(), checkpoint.as_ref());
+    driver.has_page = args.parts.shard.is_none();
 
-    let evaluator =
-        Evaluator { spec, prices: &prices, registry: &registry, jobs: args.jobs, cache };
-    let run = |plan| args.run_batch(plan, &grid, &registry, checkpoint.as_ref());
-    let evaluation = grid.evaluate(&comparison, evaluator, run);
-    let evaluation =
-        args.ci.report_on_error(evaluation, &grid.designs[0].file, args.reproduce())?;
-    report_results(args, &grid, evaluation, registry)
+    let first_file = &grid.designs[0].file;
+    let gathered = args.gather(&campaign, &grid, || args.sample(&driver, &terminal));
+    let Some(comparison) = args.ci.report_on_error(gathered, first_file, args.reproduce())? else {
+        return Ok(());
+    };
+    if let Err((design, error)) = driver.check_designs(&comparison) {
+        return args.ci.report_on_error(Err((*error).into()), &design.file, design.command(None));
+    }
+    let results = driver.conclude(&comparison, &prices).map_err(Failure::from);
+    let results = args.ci.report_on_error(results, first_file, args.reproduce())?;
+
+    let Evaluation { summary, assessment, .. } = &results.evaluation;
+    let screened = screening::screen_designs(args, (&grid, summary), &registry)?;
+    let inputs = PageInputs { screened, ..driver.page_inputs(&results.evaluation)? };
+    report(args, &results, &inputs, &registry)?;
+    compare_gate::report(args, summary, assessment, &grid.designs, &vocabulary)
 }
 
 /// Warns that `hadr compare` without arguments takes long, before the first run starts.
@@ -378,17 +329,14 @@ fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
     ));
 }
 
-/// Writes the report directory, prints the results and evaluates the gates.
-fn report_results(
+/// Writes the report directory and prints the results.
+fn report(
     args: &CompareArgs,
-    grid: &Grid,
-    evaluation: Evaluation,
-    registry: Registry,
+    results: &CompareResults,
+    inputs: &PageInputs,
+    registry: &Registry,
 ) -> Outcome {
-    let document = hadr_report::compare::json::of_evaluation(&evaluation);
-    let modes = grid.modes();
-    let document = hadr_report::compare::json::with_modes(document, &args.mode.name(), &modes);
-    let Evaluation { ref comparison, summary, assessment, service_summary, .. } = evaluation;
+    let Evaluation { comparison, summary, assessment, .. } = &results.evaluation;
     if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
             "note: no workload verifies its writes, so the recommendation ignores data loss",
@@ -398,87 +346,30 @@ fn report_results(
     if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
     }
-    let caveats = hadr_report::caveats::Caveats::of(&grid.scenarios, comparison, &registry);
-    let document = args.parts.labelled(caveats.add_to(document));
-    let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
-    let hypothetical = Hypothetical::of_assessment(&assessment);
-    let marked = hypothetical.marked_summary(&summary);
-    let plots = hadr_report::plots::plots(&marked);
-    let csv = runs_csv::labelled_runs(
-        comparison,
-        &Labels {
-            release: args.parts.release(),
-            hypothetical: Some(&hypothetical),
-            modes: &modes,
-            commands: &grid.commands,
-            parameters: None,
-            detection_delays: &Vec::from_iter(
-                assessment.cells.iter().map(|cell| cell.detection_delay_s.map(|delay| delay.0)),
-            ),
-        },
-    );
-    let json = hadr_report::pretty(&document);
-    let manifest =
-        hadr_report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
+
+    let document = &args.parts.labelled(results.json());
+    let manifest = json::manifest(comparison, &model_versions(registry), &results.reproduce);
     let mut manifest = args.parts.self_contained(manifest);
     if args.precision.is_some() {
         args.stopping.write_to(&mut manifest);
     }
-    let found = (&summary, &manifest, comparison);
-    let vocabulary = Vocabulary::of(&registry);
-    let designs = compare_page::designs(grid, &registry)?;
-    let page = compare_page::page(args, grid, found, (&designs, registry), document)?;
-    let manifest = hadr_report::pretty(&manifest);
-    let mut files = vec![
-        ("summary.json".to_string(), json.clone().into_bytes()),
-        ("runs.csv".to_string(), csv.into_bytes()),
-        ("manifest.json".to_string(), manifest.into_bytes()),
-        ("report.html".to_string(), page.into_bytes()),
-    ];
-    for plot in plots {
-        files.push((
-            format!("plots/{}.svg", plot.name),
-            hypothetical.label_plot(plot.svg).into_bytes(),
-        ));
-    }
-    write_files(&args.folder.out, &files)?;
+    let provenance = Provenance { document, manifest: &manifest, release: args.parts.release() };
+    let files = results.files(provenance, inputs, args.folder.lang).into_iter();
+    write_files(
+        &args.folder.out,
+        &Vec::from_iter(files.map(|(name, text)| (name, text.into_bytes()))),
+    )?;
     args.parts.clear_checkpoint();
+
     match args.output.format {
         Format::Text => {
             let options = TextOptions { paint: args.output.paint(), details: args.details };
-            let is_by_plane = args.may_abridge() && !planes::rows(&assessment).is_empty();
-            let is_brief = is_by_plane || args.is_brief(&summary, &assessment);
-            let assessment = hypothetical.marked_assessment(&assessment);
-            let headline =
-                if assessment.targets.full_recovery { &summary } else { &service_summary };
-            let assessed = Assessed {
-                assessment: &assessment,
-                headline: &hypothetical.marked_summary(headline),
-            };
-            args.output.print(&if is_by_plane {
-                text::systems((&marked, &designs), assessed, options, &reproduce)
-            } else if is_brief {
-                text::one_screen(&marked, &assessment, options, &reproduce)
-            } else {
-                text::full((&marked, &designs), Some(assessed), options, digest, &reproduce)
-            });
-            let notes = if is_brief {
-                caveats.brief_paragraphs(options.paint)
-            } else {
-                caveats.paragraphs(options.paint)
-            };
-            hypothetical
-                .footnote(options.paint)
-                .iter()
-                .chain(&notes)
-                .for_each(|text| args.output.print(text));
-            let folder = args.folder.out.display();
-            let more = if is_brief { "; all tables: --details" } else { "" };
-            args.output.print(&format!(
-                "report: {folder}/report.html (data: summary.json, runs.csv{more})"
-            ));
+            let has_gate = !args.fail_if_worse.is_empty();
+            let folder = args.folder.out.display().to_string();
+            let paragraphs = results.screen(inputs, options, has_gate, &folder);
+            paragraphs.iter().for_each(|text| args.output.print(text));
         }
-        Format::Json => args.output.print(&json),
+        Format::Json => args.output.print(&pretty(document)),
     }
-    compare_gate::report(args, &summary, &assessment, &grid.designs, &vocabulary)
+    Ok(())
 }

@@ -9,7 +9,6 @@ mod ci;
 mod common;
 mod compare;
 mod compare_gate;
-mod compare_page;
 mod compare_targets;
 mod corpus;
 mod deadline;

@@ -15,10 +15,10 @@ use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::cache::CacheArgs;
-use super::campaign::{CampaignOptions, replicate};
+use super::campaign::Terminal;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::{Failure, Outcome};
-use crate::compare::replicate::RUNS_MAX;
+use crate::compare::replicate::{RUNS_MAX, Replicator};
 use crate::files::{Disk, make_folder, write_files};
 use crate::load::read_scenario;
 
@@ -163,20 +163,16 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
     let plan =
         Plan { cells: scenarios.iter().map(cell).collect(), root: args.seed, runs: args.runs };
     let reproduce = args.reproduce();
-    let (jobs, quiet) = (args.jobs, args.output.style.quiet);
-    let part = ShardIndex::WHOLE;
-    let options = CampaignOptions {
-        part,
-        jobs,
-        quiet,
-        timelines: false,
+    let terminal = Terminal::new(args.output.style.quiet);
+    let replicator = Replicator {
+        evaluator: terminal.evaluator(&registry, &args.cache.runs, args.jobs),
+        scenarios: &Vec::from_iter(scenarios.iter().cloned().map(Some)),
+        shard: ShardIndex::WHOLE,
         checkpoint: None,
-        cache: &args.cache.runs,
-        reproduce: &reproduce,
+        reproduce: reproduce.clone(),
     };
-    let all: Vec<_> = scenarios.iter().cloned().map(Some).collect();
     make_folder(&args.out)?; // Fail before the runs if the directory is not writable.
-    let simulated = replicate(plan, &all, &registry, &options)?;
+    let simulated = terminal.replicate(&replicator, plan)?;
     let cases: Vec<_> =
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
     let table = validate(&cases, &simulated);

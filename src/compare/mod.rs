@@ -2,8 +2,9 @@
 #![warn(missing_docs)]
 
 pub(crate) mod availability;
-pub(crate) mod evaluate;
+pub(crate) mod driver;
 pub(crate) mod grid;
+mod page;
 pub(crate) mod replicate;
 pub(crate) mod spec;
 pub(crate) mod stopping;
@@ -13,25 +14,21 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use hadr_campaign::assessment::Evaluation;
+use hadr_campaign::Evaluation;
 pub use hadr_campaign::assessment::{Assessment, ClassTargets, Confidence, TargetVerdict, Targets};
 pub use hadr_campaign::compare::Comparison;
 pub use hadr_campaign::gate::{Gate, GateOutcome};
-use hadr_campaign::pool::Pool;
+use hadr_campaign::internal::Evaluator;
 use hadr_campaign::precision::Sample;
 pub use hadr_campaign::recovery::{FailureClass, Figure, FigureKind};
 pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
 pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
 use hadr_core::model::{Registry, System};
-use hadr_report::caveats::Caveats;
-use hadr_report::compare::json::{of_evaluation, with_modes};
-use hadr_runner::run_cache::RunCache;
 
-use self::availability::check_availability;
-use self::evaluate::Evaluator;
+use self::driver::Driver;
 use self::grid::Grid;
-use self::replicate::{RUNS_MAX, Replicator};
+use self::replicate::{RUNS, RUNS_MAX};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::cache::DiskCache;
 use crate::checkpoint::Checkpoint;
@@ -240,51 +237,40 @@ impl Compare {
         let grid = Grid::load(spec, registry)?;
         grid.check_applicable()?;
 
-        let reproduce = spec.reproduce();
         let folder = self.checkpoint_folder.as_deref();
         let checkpoint = folder.map(|folder| grid.checkpoint(folder, ShardIndex::WHOLE));
-        let disk =
-            self.cache.clone().and_then(|(path, bytes)| DiskCache::open(path, bytes, registry));
-        let cache = &disk.map(|disk| RunCache::new(Arc::new(disk))).unwrap_or_default();
-        let replicator = Replicator {
-            scenarios: &grid.scenarios,
-            registry,
-            shard: ShardIndex::WHOLE,
-            timelines: false,
-            checkpoint: checkpoint.as_ref(),
-            cache,
-            reproduce: &reproduce,
-        };
-        // The pool's own count restarts at each step of the stopping rule.
+        let cache = DiskCache::runs_in(self.cache.clone(), registry);
+        // The evaluator's own count restarts with each batch.
         let completed = AtomicUsize::new(0);
-        let progress = |_| (self.progress)(completed.fetch_add(1, Ordering::Relaxed) + 1);
-        let pool = Pool { jobs: self.jobs, progress: &progress, stop: &self.stop };
-        let Sample { comparison, is_precise, .. } =
-            grid.sample(spec, registry, |plan| replicator.run(plan, &pool))?;
-        for design in &grid.designs {
-            check_availability(design, &comparison, registry, cache, &reproduce)?;
+        let progress = |step: &str, done, _| {
+            if step == RUNS && 0 < done {
+                (self.progress)(completed.fetch_add(1, Ordering::Relaxed) + 1);
+            }
+        };
+        let silent = Evaluator::new(registry, &cache, self.jobs);
+        let evaluator = Evaluator { progress: &progress, stop: &self.stop, ..silent };
+        let driver = Driver::new(spec, &grid, evaluator, ShardIndex::WHOLE, checkpoint.as_ref());
+
+        let Sample { comparison, is_precise, .. } = driver.sample()?;
+        driver.check_designs(&comparison).map_err(|(_, error)| *error)?;
+        let results = driver.conclude(&comparison, &prices)?;
+        let was_interrupted = self.stop.load(Ordering::Relaxed);
+        if let Some(checkpoint) = checkpoint.as_ref().filter(|_| !was_interrupted) {
+            checkpoint.file.remove();
         }
 
-        let evaluator = Evaluator { spec, prices: &prices, registry, jobs: self.jobs, cache };
-        let evaluation =
-            grid.evaluate(&comparison, evaluator, |plan| replicator.run(plan, &pool))?;
-        let was_interrupted = self.stop.load(Ordering::Relaxed);
-        let document = with_modes(of_evaluation(&evaluation), &spec.mode.name(), &grid.modes());
-        let Evaluation { mut comparison, summary, assessment, .. } = evaluation;
+        let json = results.json();
+        let Evaluation { mut comparison, summary, assessment, .. } = results.evaluation;
         for (records, command) in comparison.records.iter_mut().zip(&grid.commands) {
             for record in records {
                 record.reproduce = format!("{command} --seed {}", record.seed);
             }
         }
-
         let designs = grid.designs.iter().map(|design| &design.scenario);
         let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)
             .with_targets(&assessment);
-        if let Some(checkpoint) = checkpoint.as_ref().filter(|_| !was_interrupted) {
-            checkpoint.file.remove();
-        }
         Ok(CompareReport {
-            json: Caveats::of(&grid.scenarios, &comparison, registry).add_to(document),
+            json,
             summary,
             assessment,
             gate,
@@ -292,7 +278,7 @@ impl Compare {
             is_precise,
             resumed_runs: checkpoint.as_ref().map_or(0, Checkpoint::resumed_runs),
             warnings: Vec::from_iter(grid.warning),
-            reproduce,
+            reproduce: results.reproduce,
         })
     }
 }

@@ -1,9 +1,15 @@
 //! Comparisons, sweeps and fuzzing campaigns.
 
 pub use hadr_campaign::{
-    assessment, compare, control, cost, decision, drill, gate, lead, level, pool, precision,
-    recovery, regression, shard, shrink, sweep, year,
+    compare, control, cost, decision, drill, gate, lead, level, pool, precision, recovery,
+    regression, shard, shrink, sweep, year,
 };
+/// The conclusions of a comparison: RTO and RPO by failure class, risks, cost and the
+/// recommendation.
+pub mod assessment {
+    pub use hadr_campaign::Evaluation;
+    pub use hadr_campaign::assessment::*;
+}
 #[doc(hidden)]
 pub mod bill {
     pub use hadr_campaign::cost::*;

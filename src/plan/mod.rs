@@ -10,6 +10,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use hadr_campaign::assessment::{Confidence, Targets};
+use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::{Environment, PlanError, Sampling};
@@ -129,9 +130,7 @@ impl Planner {
     /// Fails if the input is invalid or a run aborts. Targets that no plan meets are a result.
     pub fn run(&self) -> Result<PlanReport, Error> {
         let registry = Registry::builtin();
-        let disk =
-            self.cache.clone().and_then(|(path, bytes)| DiskCache::open(path, bytes, &registry));
-        let cache = disk.map(|disk| RunCache::new(Arc::new(disk))).unwrap_or_default();
+        let cache = DiskCache::runs_in(self.cache.clone(), &registry);
         let outcome = catch_panic(self.reproduce(), || self.search(&registry, &cache))?;
 
         let report = Report::new(&outcome, self.title(), self.reproduce(), &registry);
@@ -151,13 +150,9 @@ impl Planner {
     pub(crate) fn search(&self, registry: &Registry, cache: &RunCache) -> Result<Outcome, Error> {
         self.check_options()?;
         let estate = read_estate(self.path.as_deref(), registry)?;
-        let environment = Environment {
-            registry: Arc::new(registry.clone()),
-            files: &Disk,
-            cache,
-            jobs: self.jobs,
-            progress: &*self.progress,
-        };
+        let silent = Evaluator::new(registry, cache, self.jobs);
+        let evaluator = Evaluator { progress: &*self.progress, ..silent };
+        let environment = Environment { evaluator, files: &Disk };
         let file = self.title();
         hadr_plan::plan(&estate, &self.sampling, &environment).map_err(|error| match error {
             PlanError::Panic(panicked) => Error::from_panic(&panicked, self.reproduce()),

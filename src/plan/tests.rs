@@ -1,6 +1,5 @@
-use std::sync::Arc;
-
 use hadr_campaign::assessment::Confidence;
+use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::estate::{Configuration, EstateFile};
 use hadr_plan::{Environment, Sampling, exhaustive_cost, plan};
@@ -30,13 +29,9 @@ fn bundled_estates_are_valid() {
 #[test]
 #[ignore = "run by .ci/run: slow"]
 fn pruning_agrees_with_simulating_every_option() {
-    let environment = Environment {
-        registry: Arc::new(Registry::builtin()),
-        files: &Disk,
-        cache: &RunCache::default(),
-        jobs: None,
-        progress: &|_, _, _| {},
-    };
+    let cache = RunCache::default();
+    let evaluator = Evaluator::new(&Registry::builtin(), &cache, None);
+    let environment = Environment { evaluator, files: &Disk };
     let confidence = Confidence::new(75.0, 80.0).unwrap();
     let sampling = Sampling { confidence, max_runs: Some(20), ..Sampling::default() };
     let mut costs = Vec::new();

@@ -96,7 +96,7 @@ impl Search<'_> {
         advice.pauses =
             pauses::costs(self.cluster, &advice.changes, &revision.scenario, self.simulator)?;
         // A change may add daemons, such as ZKFCs.
-        let changed = Cluster::new(&revision.inspection, &self.simulator.registry)?;
+        let changed = Cluster::new(&revision.inspection, &self.simulator.evaluator.registry)?;
         advice.rollout = Rollout::of(&changed.design(), &advice.changes);
         let import = self.cluster.inspection.source.import.as_ref();
         advice.fragments = fragments(&advice.changes, &advice.rollout, &advice.trades, import);

@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::internal::{add_untested_services, untested_systems};
-use hadr_campaign::pool::Pool;
+use hadr_campaign::internal::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::design::{
@@ -101,7 +100,8 @@ pub(crate) fn study(
                        or server.properties";
         return Err(Error::InvalidInput(message.to_string()));
     }
-    let (stored, changed) = RecoveryModel::new(own, &[], &prices, &simulator.registry).volumes_tb();
+    let (stored, changed) =
+        RecoveryModel::new(own, &[], &prices, &simulator.evaluator.registry).volumes_tb();
     let stored_tb = given.stored_tb.unwrap_or(stored);
     let changed_tb_per_day = given.changed_tb_per_day.unwrap_or(changed);
     let distance_km = given.distance_km.unwrap_or(1_000);
@@ -120,7 +120,7 @@ pub(crate) fn study(
         let is_cold = design.shape.standby.is_some_and(|it| it.kind == StandbyKind::Cold);
         let text = [&*volumes, if is_cold { COLD_STANDBY } else { "" }, &design.text()].concat();
         let design = load_text(name, &text, &cluster.vocabulary)?;
-        if let Some(reason) = simulator.rejection(&design) {
+        if let Some(reason) = simulator.evaluator.rejection(&design) {
             return Err(Error::InvalidInput(format!(
                 "--dr: {name} cannot run with this cluster's settings: {reason}; see `hadr check`"
             )));
@@ -210,18 +210,20 @@ fn compare(
     }
     let seeds = simulator.first_seeds(RUNS);
     let plan = Plan { cells, root: seeds.start, runs: seeds.end - seeds.start };
-    let records = simulator.run("simulating DR designs", &scenarios, seeds)?;
+    let evaluator = simulator.evaluator;
+    let records =
+        evaluator.run(Batch::new("simulating DR designs", &scenarios), |_| seeds.clone())?;
     let study = Study {
         comparison: &Comparison { plan, records },
         scenarios: &scenarios,
-        commands: &vec![simulator.reproduce.to_string(); scenarios.len()],
+        commands: &[],
         designs: designs.iter().collect(),
         disasters: &disasters,
         prices: &PriceList::default(),
         targets,
         may_simulate: true,
-        registry: simulator.registry.clone(),
-        cache: simulator.cache,
+        registry: evaluator.registry.clone(),
+        cache: evaluator.cache,
     };
-    Ok(study.evaluate(&Pool::of(simulator.jobs))?.assessment)
+    Ok(assess_study(&study, evaluator, None, |_, _| Ok(()), Error::from)?.assessment)
 }

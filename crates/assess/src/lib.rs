@@ -17,11 +17,13 @@ pub(crate) mod pauses;
 mod revision;
 mod risks;
 pub(crate) mod rollout;
-pub mod simulator;
+mod simulator;
 mod trades;
 
+use std::ops::Range;
+
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::untested_systems;
+use hadr_campaign::internal::{Evaluator, untested_systems};
 use hadr_campaign::pool::Panicked;
 use hadr_check::internal::sole_servers;
 use hadr_check::{CheckReport, Severity};
@@ -68,17 +70,32 @@ pub struct ClusterAssessment<'a> {
     pub dr: Option<DrStudy>,
     pub assumptions: Vec<String>,
     pub warnings: Vec<Warning>,
-    pub seeds: std::ops::Range<u64>,
+    pub seeds: Range<u64>,
     pub reproduce: String,
 }
 
+/// What the user asks about a cluster.
+pub struct Request {
+    pub targets: Targets,
+    pub seeds: Range<u64>,
+    /// `None` leaves out the DR designs.
+    pub dr: Option<DrInputs>,
+    /// The equivalent command line.
+    pub reproduce: String,
+}
+
+/// Checks a cluster, simulates the standard failures and searches for improvements.
+///
+/// # Errors
+/// Fails if the cluster cannot be loaded with the probes, does not suit `--dr`, or a run panics.
 pub fn assess<'a>(
     inspection: &'a Inspection,
-    dr: Option<DrInputs>,
-    simulator: &Simulator<'_>,
+    Request { targets, seeds, dr, reproduce }: Request,
+    evaluator: &Evaluator<'_>,
 ) -> Result<ClusterAssessment<'a>, Error> {
-    let targets = simulator.targets;
-    let cluster = Cluster::new(inspection, &simulator.registry)?;
+    let whole_cluster = &inspection.scenario;
+    let simulator = &Simulator { evaluator, whole_cluster, targets, seeds: seeds.clone() };
+    let cluster = Cluster::new(inspection, &evaluator.registry)?;
     let scenario = cluster.scenario()?;
     let dr = dr.map(|inputs| dr::study(&cluster, inputs, targets, simulator)).transpose()?;
     let graph = dependencies::graph(&cluster.design(), &inspection.report);
@@ -87,12 +104,13 @@ pub fn assess<'a>(
     // The real service may well be redundant. The report lists these servers as assumed.
     let invented = inspection.source.coverage().invented_hosts;
     impacts.retain(|impact| impact.kind != graph::Kind::Host || !invented.contains(&impact.name));
-    let risks = risks::ranked(&cluster, simulator)?;
-    let seeds = simulator.seeds.clone();
+    let mut risks = risks::ranked(&cluster, simulator)?;
     let all = Vec::from_iter(&failures);
     let outcomes = simulator.measure("simulating failures", &scenario, &all, seeds.clone())?;
     let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
     let advice = search.advise(&risks, &outcomes)?;
+
+    inspection.source.complete_findings(&mut risks);
 
     let mut untested = untested_systems(&scenario, &scenario);
     if failures::is_stand_in(&cluster.design(), "namenode") {
@@ -105,7 +123,7 @@ pub fn assess<'a>(
     let classes = targets.named_classes().filter(|class| !is_tested(class));
     untested.extend(classes.map(|class| format!("{} failures", class.name())));
 
-    let mut caveats = Vec::from_iter(hypothetical(&scenario, &simulator.registry));
+    let mut caveats = Vec::from_iter(hypothetical(&scenario, &evaluator.registry));
     caveats.extend(dr.iter().filter(|dr| !dr.untested.is_empty()).map(|dr| Warning {
         kind: "not-tested",
         message: format!("the DR designs do not cover {}", dr.untested.join(", ")),
@@ -120,7 +138,7 @@ pub fn assess<'a>(
     }
     let under = |one: &StandardFailure| scenario.with_disaster(&one.disaster, &cluster.vocabulary);
     for warning in
-        failures.iter().flat_map(under).flat_map(|one| warnings(&one, &simulator.registry))
+        failures.iter().flat_map(under).flat_map(|one| warnings(&one, &evaluator.registry))
     {
         if !caveats.contains(&warning) {
             caveats.push(warning);
@@ -140,7 +158,7 @@ pub fn assess<'a>(
         assumptions: cluster.assumptions(&scenario),
         warnings: caveats,
         seeds,
-        reproduce: simulator.reproduce.to_string(),
+        reproduce,
     })
 }
 

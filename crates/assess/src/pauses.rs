@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hadr_campaign::internal::Batch;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use serde::Serialize;
@@ -38,7 +39,8 @@ pub(crate) fn costs(
     simulator: &Simulator<'_>,
 ) -> Result<Vec<PauseCost>, Error> {
     let designs = [cluster.scenario()?, changed.clone()];
-    let runnable = designs.each_ref().map(|one| simulator.rejection(one).is_none().then_some(one));
+    let runnable =
+        designs.each_ref().map(|one| simulator.evaluator.rejection(one).is_none().then_some(one));
     let is_relevant = |role| match role {
         "namenode" => 0 < count(&designs[0], "zkfc"),
         _ => changes.iter().flat_map(|change| &change.edits).any(|edit| edit.file == ZOO_CFG),
@@ -54,7 +56,8 @@ pub(crate) fn costs(
             }));
         }
     }
-    let records = simulator.run("simulating GC pauses", &scenarios, simulator.first_seeds(RUNS))?;
+    let batch = Batch::new("simulating GC pauses", &scenarios);
+    let records = simulator.evaluator.run(batch, |_| simulator.first_seeds(RUNS))?;
     let costs = cases.into_iter().zip(records.chunks(2)).map(|((daemon, role, pause_s), pair)| {
         let fails_over = |record: &&Record| {
             let paused_at = record.faults.last().and_then(|fault| fault.at);

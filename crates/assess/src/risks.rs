@@ -18,11 +18,12 @@ pub(crate) fn ranked(
     let run = |sets: &[String]| {
         let scenario = cluster.sampled(sets).map_err(|error| error.to_string())?;
         let watch = Watch { story: true, ..Watch::default() };
-        simulator.cache.run(&scenario, &simulator.registry, 0, watch)
+        simulator.evaluator.cache.run(&scenario, &simulator.evaluator.registry, 0, watch)
     };
     // Notes come last, and are not simulated.
     let count = report.findings.len() - report.count(Severity::Note);
-    let proofs = simulator.each("simulating risks", count, |at| report.prove(at, &run))?;
+    let proofs =
+        simulator.evaluator.each("simulating risks", count, |at| report.prove(at, &run))?;
     for (finding, proof) in report.findings.iter_mut().zip(proofs) {
         // A reproduction may need workers that are not in the sample.
         finding.proof = proof.ok().flatten().filter(Proof::holds);

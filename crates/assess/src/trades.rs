@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::assessment::Targets;
+use hadr_campaign::internal::Grade;
 use hadr_check::{Rule, Severity};
 
 use super::failures::StandardFailure;
-use super::outcome::{Outcome, STALE_READS};
+use super::outcome::Outcome;
 
 pub(crate) fn new_risk(rule: &Rule) -> String {
     let kind = if rule.severity == Severity::Lethal { "critical risk" } else { "warning" };
@@ -23,9 +24,9 @@ pub(crate) fn new_harm(old: &Outcome, new: &Outcome) -> Option<String> {
         grade if grade <= old.split_brain_grade => {
             new.violated.difference(&old.violated).next().map(|name| format!("{name} is violated"))
         }
-        STALE_READS => Some("the old active serves stale reads".into()),
-        grade if grade < STALE_READS => Some("two daemons are active at once".into()),
-        _ => Some("two daemons accept conflicting writes".into()),
+        Grade::StaleReads => Some("the old active serves stale reads".into()),
+        Grade::None | Grade::DualActive => Some("two daemons are active at once".into()),
+        Grade::Divergence => Some("two daemons accept conflicting writes".into()),
     }
 }
 

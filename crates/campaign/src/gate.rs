@@ -6,6 +6,7 @@
 use hadr_oracle::Verdict;
 use hadr_scenario::Scenario;
 
+use crate::assessment::Assessment;
 use crate::regression::{Criterion, Judgement, judge, unmatched};
 use crate::summary::Summary;
 
@@ -58,6 +59,18 @@ impl GateOutcome {
 }
 
 impl Gate {
+    /// Also requires that some design meets the RTO and RPO targets.
+    #[must_use]
+    pub fn with_targets(mut self, assessment: &Assessment) -> Gate {
+        self.outcome = match (assessment.meets_targets(), self.outcome) {
+            (_, kept @ (GateOutcome::Regressed | GateOutcome::Interrupted)) => kept,
+            (Some(false), _) => GateOutcome::ObjectiveMissed,
+            (None, GateOutcome::Passed) => GateOutcome::ObjectiveUndecided,
+            (_, kept) => kept,
+        };
+        self
+    }
+
     /// Evaluates the objectives of `designs`, and compares each design with the first on
     /// `criteria`.
     pub fn evaluate<'a>(

@@ -5,6 +5,7 @@
 pub mod assessment;
 mod backup_volumes;
 mod bad_year;
+mod case;
 pub mod compare;
 mod compat;
 pub mod control;
@@ -12,11 +13,14 @@ pub mod cost;
 pub mod decision;
 mod downtime;
 pub mod drill;
+mod evaluation;
+mod evaluator;
 pub mod expect;
 mod failover_time;
 pub mod finding;
 pub mod fuzz;
 pub mod gate;
+mod grade;
 pub mod internal;
 pub mod layout;
 pub mod lead;
@@ -37,3 +41,5 @@ pub mod sweep;
 pub mod validate;
 mod volumes;
 pub mod year;
+
+pub use evaluation::Evaluation;

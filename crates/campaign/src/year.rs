@@ -14,6 +14,7 @@ use hadr_runner::record::Record;
 
 use super::bad_year::p95_annual_downtime;
 use super::compare::{Cell, Comparison, counted_runs};
+use crate::grade::Grade;
 
 pub(super) const YEAR: SimDuration = SimDuration::from_secs(31_557_600);
 
@@ -175,7 +176,10 @@ pub fn years(comparison: &Comparison) -> Vec<Year> {
 /// without a rate adds nothing to the count but may be named as the cause.
 pub fn split_brains(comparison: &Comparison, architecture: &str) -> (u64, Option<Split>) {
     let split_resource = |record: &Record| {
-        let affected = record.split_brain.iter().find(|resource| 2 <= resource.found.grade());
+        let affected = record
+            .split_brain
+            .iter()
+            .find(|resource| Grade::of(resource.found.grade()).is_harmful());
         affected.map(|resource| resource.resource.clone())
     };
     let cells = comparison.plan.cells.iter().zip(&comparison.records);

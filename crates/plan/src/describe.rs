@@ -189,7 +189,7 @@ fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
             class: computed.disaster.class(),
             verdict: *verdict,
             runs: figures.runs,
-            split_brain_grade: figures.split_brain_grade,
+            split_brain_grade: figures.split_brain,
             degraded_s: Seconds(figures.degraded),
             rto: measured(answer.rule, part, computed, figures, Measure::Rto),
             rpo: measured(answer.rule, part, computed, figures, Measure::Rpo),

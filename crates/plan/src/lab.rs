@@ -1,19 +1,16 @@
 //! Simulates the designs of finalists, each only once.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hadr_campaign::assessment::Confidence;
-use hadr_campaign::internal::{CellFigures, VerifiedRuns};
-use hadr_campaign::pool::{Panicked, Pool};
+use hadr_campaign::assessment::{Confidence, Targets};
+use hadr_campaign::internal::{Case, CellFigures, CellRuns, Evaluator};
+use hadr_campaign::pool::Panicked;
 use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::engine::time::SimDuration;
-use hadr_core::model::{Arrival, Registry};
-use hadr_runner::run_cache::RunCache;
-use hadr_runner::{Session, Watch};
+use hadr_core::model::Arrival;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 
 use crate::Disaster;
@@ -26,13 +23,9 @@ const LATENCY_PACE: SimDuration = SimDuration::from_secs(1);
 
 /// The means to run scenarios.
 pub struct Environment<'a> {
-    pub registry: Arc<Registry>,
+    pub evaluator: Evaluator<'a>,
     /// Provides the built-in disasters.
     pub files: &'a dyn FileReader,
-    pub cache: &'a RunCache,
-    pub jobs: Option<NonZeroUsize>,
-    /// Receives the name of a step, its finished runs and its total.
-    pub progress: &'a (dyn Fn(&str, usize, usize) + Sync),
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -44,7 +37,7 @@ pub enum PlanError {
     #[error("{message}")]
     NoOption { line: usize, message: String },
     #[error("{}", .0.message)]
-    Panic(Panicked),
+    Panic(#[from] Panicked),
 }
 
 impl From<Diagnostic> for PlanError {
@@ -62,7 +55,7 @@ pub(crate) struct Lab<'a> {
     confidence: Confidence,
     disasters: BTreeMap<Disaster, hadr_scenario::Disaster>,
     /// By the simulated part of a scenario.
-    runs: BTreeMap<Key, VerifiedRuns>,
+    runs: BTreeMap<Key, CellRuns>,
     latencies: BTreeMap<Shape, Option<(String, SimDuration)>>,
     /// By the whole scenario.
     figures: BTreeMap<Key, Rc<CellFigures>>,
@@ -71,7 +64,7 @@ pub(crate) struct Lab<'a> {
 impl<'a> Lab<'a> {
     pub(crate) fn new(environment: &'a Environment<'a>, confidence: Confidence) -> Lab<'a> {
         let (disasters, runs, latencies, figures) = Default::default();
-        let vocabulary = Vocabulary::of(&environment.registry);
+        let vocabulary = Vocabulary::of(&environment.evaluator.registry);
         Lab { environment, vocabulary, confidence, disasters, runs, latencies, figures }
     }
 
@@ -79,28 +72,15 @@ impl<'a> Lab<'a> {
     pub(crate) fn totals(&self) -> (usize, usize) {
         let mut designs = Vec::from_iter(self.runs.keys().map(|key| &key.0));
         designs.dedup();
-        (designs.len(), self.runs.values().map(VerifiedRuns::count).sum())
-    }
-
-    fn each<T: Send>(
-        &self,
-        step: &str,
-        count: usize,
-        task: impl Fn(usize) -> T + Sync,
-    ) -> Result<Vec<T>, PlanError> {
-        let Environment { progress, jobs, .. } = self.environment;
-        let progress = |done| progress(step, done, count);
-        progress(0);
-        Pool { progress: &progress, ..Pool::of(*jobs) }.run(count, task).map_err(PlanError::Panic)
+        (designs.len(), self.runs.values().map(CellRuns::count).sum())
     }
 
     fn design(&self, part: &Part<'_>, text: &str) -> Result<Scenario, PlanError> {
         let name = &part.subject.application.name;
         let design = load_text(name, text, &self.vocabulary)?;
-        let registry = self.environment.registry.clone();
-        match Session::open(Arc::new(design.clone()), registry, 0, Watch::default()) {
-            Ok(_) => Ok(design),
-            Err(reason) => Err(PlanError::Settings(format!("{name}: {reason}"))),
+        match self.environment.evaluator.rejection(&design) {
+            None => Ok(design),
+            Some(reason) => Err(PlanError::Settings(format!("{name}: {reason}"))),
         }
     }
 
@@ -144,49 +124,32 @@ impl<'a> Lab<'a> {
         disasters: &[Disaster],
         seeds: Range<u64>,
     ) -> Result<Vec<CellFigures>, PlanError> {
-        let (design, Environment { registry, cache, .. }) =
-            (self.design(part, &(part.volumes.clone() + &part.simulated))?, self.environment);
-        let step = format!("{step} {}", design.name);
-        let (mut scenarios, mut models) = (Vec::new(), Vec::new());
-        for disaster in disasters.iter().map(|disaster| &self.disasters[disaster]) {
+        let evaluator = &self.environment.evaluator;
+        let design = self.design(part, &(part.volumes.clone() + &part.simulated))?;
+        let prices = &part.subject.estate.prices;
+        let simulated: Rc<str> = part.simulated.as_str().into();
+        let key = |disaster: Disaster| (simulated.clone(), disaster, seeds.start);
+
+        let mut cases = Vec::new();
+        for &name in disasters {
+            let disaster = &self.disasters[&name];
             let scenario = design.with_disaster(disaster, &self.vocabulary);
             let scenario = scenario
                 .map_err(|reason| PlanError::Settings(format!("{}: {reason}", design.name)))?;
-            scenarios.push(Some(Arc::new(scenario)));
-            models.push(RecoveryModel::new(
-                &design,
-                &disaster.faults,
-                &part.subject.estate.prices,
-                registry,
-            ));
+            let model = RecoveryModel::new(&design, &disaster.faults, prices, &evaluator.registry);
+            // An estate's targets apply at the service level.
+            let mut case = Case::new(Some(Arc::new(scenario)), model).without_full_recovery();
+            case.runs = self.runs.remove(&key(name)).unwrap_or_default();
+            cases.push(case);
         }
 
-        let simulated: Rc<str> = part.simulated.as_str().into();
-        let keys = Vec::from_iter(disasters.iter().map(|it| (simulated.clone(), *it, seeds.start)));
-        let known =
-            Vec::from_iter(keys.iter().map(|key| self.runs.remove(key).unwrap_or_default()));
-        // The disasters of one seed run together, and share its warm-up.
-        let tasks = seeds.clone().flat_map(|seed| (0..known.len()).map(move |at| (at, seed)));
-        let tasks = Vec::from_iter(
-            tasks.filter(|(at, seed)| seeds.start + known[*at].count() as u64 <= *seed),
-        );
-        let finished = cache.with_campaign(&scenarios, registry.clone(), false, |runs| {
-            self.each(&step, tasks.len(), |task| {
-                let (cell, seed) = tasks[task];
-                runs.stored(cell, seed).unwrap_or_else(|| runs.simulate(cell, seed))
-            })
-        })?;
-        let mut new = vec![Vec::new(); disasters.len()];
-        tasks.iter().zip(finished).for_each(|((at, _), record)| new[*at].push(record));
-
-        let confidence = self.confidence;
-        let results = self.each(&step, disasters.len(), |at| {
-            let scenario = scenarios[at].as_deref().expect("every disaster applies");
-            let runs = known[at].with(&new[at], &models[at], scenario, registry, cache);
-            (runs.figures(&models[at], confidence), runs)
-        })?;
-        let (figures, runs): (Vec<_>, Vec<_>) = results.into_iter().unzip();
-        self.runs.extend(keys.into_iter().zip(runs));
+        let step = format!("{step} {}", design.name);
+        evaluator.extend(&step, &mut cases, seeds.clone())?;
+        let mut targets = Targets::default();
+        targets.confidence = self.confidence;
+        let figures =
+            evaluator.each(&step, cases.len(), |at| CellFigures::of(&cases[at], &targets))?;
+        self.runs.extend(disasters.iter().zip(cases).map(|(name, case)| (key(*name), case.runs)));
         Ok(figures)
     }
 
@@ -201,15 +164,16 @@ impl<'a> Lab<'a> {
             return Ok(known.clone());
         }
         let text = part.subject.estate.design(shape, COPY_INTERVALS[2]).text();
-        let (mut design, Environment { registry, cache, .. }) =
-            (self.design(part, &text)?, self.environment);
+        let mut design = self.design(part, &text)?;
+        let evaluator @ Evaluator { registry, cache, .. } = &self.environment.evaluator;
         for load in &mut design.loads {
             if let Arrival::Closed { pace } = &mut load.arrival {
                 *pace = LATENCY_PACE;
             }
         }
         let step = format!("measuring {}", design.name);
-        let measured = self.each(&step, 1, |_| cache.write_latencies(&design, registry, seed))?;
+        let measured =
+            evaluator.each(&step, 1, |_| cache.write_latencies(&design, registry, seed))?;
         let services = measured[0].percentiles().filter(|(service, ..)| writes_data(service));
         let slowest =
             services.map(|(service, [_, p99], _)| (service.to_owned(), p99)).max_by_key(|it| it.1);

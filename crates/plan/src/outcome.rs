@@ -3,6 +3,7 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::cost::CostParts;
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
 use serde::Serialize;
 
@@ -208,7 +209,7 @@ pub struct DisasterResult {
     pub class: FailureClass,
     pub verdict: TargetVerdict,
     pub runs: usize,
-    pub split_brain_grade: u8,
+    pub split_brain_grade: Grade,
     /// The longest time in any run for which requests were served, but slowly.
     pub degraded_s: Seconds,
     pub rto: Measured,

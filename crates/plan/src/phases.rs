@@ -19,7 +19,11 @@ pub(crate) fn measured(
     measure: Measure,
 ) -> Measured {
     let phase = |name: &str, time, basis| Phase { name: name.to_owned(), s: Seconds(time), basis };
-    let own = if measure == Measure::Rto { &figures.rto_phases } else { &figures.rpo_phases };
+    let own = if measure == Measure::Rto {
+        &figures.headline.rto_phases
+    } else {
+        &figures.tail_rpo_phases
+    };
     let mut phases = Vec::from_iter(own.iter().map(|it| match it.computed {
         _ if is_assumed(it) => phase(&it.name, it.s.0, Basis::Assumed),
         true => phase(&it.name, it.s.0, Basis::Computed),

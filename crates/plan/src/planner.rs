@@ -175,7 +175,7 @@ impl Planner<'_> {
     ) -> Result<Vec<Saving>, PlanError> {
         let (annual_cost, mut attempts) = (winner.candidate.annual_cost, 0..SAVING_ATTEMPTS);
         loop {
-            (environment.progress)("pricing the targets", 0, 1);
+            (environment.evaluator.progress)("pricing the targets", 0, 1);
             let search = self.search(Evidence::All);
             let mut all = what_if::savings(&search, &winner.targets, annual_cost);
             if let Some((saving, targets)) = all.first_mut().filter(|_| attempts.next().is_some())

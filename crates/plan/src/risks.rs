@@ -1,5 +1,6 @@
 //! What can still go wrong in a plan that meets its targets.
 
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
@@ -28,18 +29,22 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
     for ((part, passed), plan) in answer.finalist.parts.iter().zip(answer.results).zip(plans) {
         let (subject, choice) = (&part.subject, part.subject.choice);
         let loses = |disaster| subject.route(disaster).is_none();
-        let grade = plan.results.iter().map(|result| result.split_brain_grade).max().unwrap_or(0);
+        let grade =
+            plan.results.iter().map(|result| result.split_brain_grade).max().unwrap_or_default();
         let repeats = plan.systems.has(System::Kafka) || plan.systems.has(System::Yarn);
         let is_slow = choice.is_stretched && subject.is_outside_region(frame.partner);
         let found = [
             (loses(Disaster::SiteLoss), RiskKind::LostWithSite),
             (loses(Disaster::RegionLoss) && !loses(Disaster::SiteLoss), RiskKind::LostWithRegion),
             (loses(Disaster::Ransomware), RiskKind::LostToRansomware),
-            (grade == 3 || choice.is_replicated() && !frame.has_leases, RiskKind::Divergence),
+            (
+                grade == Grade::Divergence || choice.is_replicated() && !frame.has_leases,
+                RiskKind::Divergence,
+            ),
             (is_slow, RiskKind::SlowWrites),
             (plan.results.iter().any(|it| LONG_DEGRADATION < it.degraded_s.0), RiskKind::Degraded),
             (choice.is_stretched, RiskKind::PartnerInSync),
-            (grade == 2, RiskKind::StaleReads),
+            (grade == Grade::StaleReads, RiskKind::StaleReads),
             (
                 plan.results
                     .iter()

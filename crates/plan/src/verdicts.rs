@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict};
-use hadr_campaign::internal::{CellFigures, next_run_count};
+use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict, Targets};
+use hadr_campaign::internal::{CellFigures, Grade, next_run_count};
 use hadr_campaign::recovery::{Figure, Seconds};
 use hadr_core::engine::time::SimDuration;
 
@@ -21,7 +21,6 @@ use crate::{Disaster, PlanError};
 pub(crate) const SCREENING_RUNS: u64 = 2;
 /// Longer than TCP and HDFS take to give up on a lost host, so it may never end.
 const LASTING_DEGRADATION: SimDuration = SimDuration::from_secs(1_200);
-const DIVERGENCE: u8 = 3;
 
 /// How many runs decide a verdict.
 #[derive(Clone, Copy)]
@@ -202,7 +201,7 @@ impl Judge<'_> {
 
         let allows_divergence = part.subject.estate.options.allows_divergence;
         if let Some((computed, ..)) =
-            cells.iter().find(|it| it.1.split_brain_grade == DIVERGENCE && !allows_divergence)
+            cells.iter().find(|it| it.1.split_brain == Grade::Divergence && !allows_divergence)
         {
             let mut rejection = self.rejection(part, TargetVerdict::Missed);
             rejection.disaster = Some(computed.disaster);
@@ -259,13 +258,11 @@ impl Judge<'_> {
         computed: &Computed,
         figures: &CellFigures,
     ) -> (TargetVerdict, Measure) {
-        // An RPO says little about a service that is not known to return.
-        let least = match figures.samples.rto.unknown_because() {
-            Some(_) => TargetVerdict::Unknown,
-            None => TargetVerdict::Met,
-        };
         let verdicts = self.limits(part, computed).map(|(measure, limit)| {
-            (sample(figures, measure).verdict(limit, self.rule.confidence).max(least), measure)
+            let only = |wanted| (measure == wanted).then_some(limit.0);
+            let mut targets = Targets::new(only(Measure::Rto), only(Measure::Rpo), None);
+            targets.confidence = self.rule.confidence;
+            (figures.samples.verdict(computed.disaster.class(), &targets), measure)
         });
         verdicts.max_by_key(|(verdict, _)| *verdict).unwrap_or((TargetVerdict::Met, Measure::Rto))
     }

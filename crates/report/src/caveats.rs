@@ -19,19 +19,21 @@ use super::run::json::destroyed;
 use crate::format::decimal::in_stored_warning;
 
 /// The loss of one kind of pre-existing data in one cell.
-struct CellLoss<'a> {
-    cell: &'a Cell,
+#[derive(Clone)]
+struct CellLoss {
+    cell: Cell,
     /// The largest loss, and the first seed that has it.
     worst: (DestroyedData, u64),
     runs: usize,
     of: usize,
 }
 
-pub struct Caveats<'a> {
+#[derive(Clone)]
+pub struct Caveats {
     /// Each with the name of its design.
-    warnings: Vec<(&'a str, Warning)>,
-    losses: Vec<CellLoss<'a>>,
-    jobs: Vec<CellJobs<'a>>,
+    warnings: Vec<(String, Warning)>,
+    losses: Vec<CellLoss>,
+    jobs: Vec<CellJobs>,
 }
 
 /// A design that serves old data has no outage, and would otherwise look the better one.
@@ -44,27 +46,27 @@ fn staleness(cell: &Cell, records: &[Record]) -> Option<Warning> {
     Some(Warning { kind: "staleness", message })
 }
 
-impl<'a> Caveats<'a> {
+impl Caveats {
     pub fn of(
         scenarios: &[Option<Arc<Scenario>>],
-        comparison: &'a Comparison,
+        comparison: &Comparison,
         registry: &Registry,
-    ) -> Caveats<'a> {
+    ) -> Caveats {
         Caveats::of_cells(scenarios.iter().map(Option::as_deref), comparison, registry)
     }
 
     /// `scenarios` has an entry for each cell, which is `None` if its disaster is not applicable.
     pub(crate) fn of_cells<'s>(
         scenarios: impl Iterator<Item = Option<&'s Scenario>>,
-        comparison: &'a Comparison,
+        comparison: &Comparison,
         registry: &Registry,
-    ) -> Caveats<'a> {
+    ) -> Caveats {
         let jobs = CellJobs::all(comparison);
         let mut caveats = Caveats { warnings: jobs::warnings(&jobs), losses: Vec::new(), jobs };
         // A warning may depend on the disaster, so each cell is examined.
         for (cell, scenario) in comparison.plan.cells.iter().zip(scenarios) {
             for warning in scenario.iter().flat_map(|scenario| warnings(scenario, registry)) {
-                let entry = (cell.architecture.as_str(), warning);
+                let entry = (cell.architecture.clone(), warning);
                 if !caveats.warnings.contains(&entry) {
                     caveats.warnings.push(entry);
                 }
@@ -75,7 +77,12 @@ impl<'a> Caveats<'a> {
             for record in records {
                 for data in record.destroyed_data() {
                     let worst = (data.clone(), record.seed);
-                    let first = CellLoss { cell, worst: worst.clone(), runs: 0, of: records.len() };
+                    let first = CellLoss {
+                        cell: cell.clone(),
+                        worst: worst.clone(),
+                        runs: 0,
+                        of: records.len(),
+                    };
                     let loss = by_store.entry((data.store, data.unit)).or_insert(first);
                     loss.runs += 1;
                     if loss.worst.0.lost < data.lost {
@@ -84,9 +91,11 @@ impl<'a> Caveats<'a> {
                 }
             }
             caveats.losses.extend(by_store.into_values());
-            caveats.warnings.extend(staleness(cell, records).map(|one| (&*cell.architecture, one)));
+            caveats
+                .warnings
+                .extend(staleness(cell, records).map(|one| (cell.architecture.clone(), one)));
             let found = deliveries::warnings(&cell.disaster, records);
-            caveats.warnings.extend(found.into_iter().map(|one| (&*cell.architecture, one)));
+            caveats.warnings.extend(found.into_iter().map(|one| (cell.architecture.clone(), one)));
         }
         caveats
     }
@@ -116,7 +125,7 @@ impl<'a> Caveats<'a> {
 
     /// Like [`Self::paragraphs`], but several simplifications take one line together.
     pub fn brief_paragraphs(mut self, paint: Paint) -> Vec<String> {
-        let is_simplification = |(_, warning): &(&str, Warning)| warning.kind == "simplification";
+        let is_simplification = |(_, warning): &(String, Warning)| warning.kind == "simplification";
         let found = self.warnings.iter().filter(|entry| is_simplification(entry));
         let count = BTreeSet::from_iter(found.map(|(_, warning)| &warning.message)).len();
         if count < 2 {

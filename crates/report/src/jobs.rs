@@ -31,8 +31,9 @@ pub(crate) fn json(jobs: JobTotals) -> Value {
 }
 
 /// The jobs of one design under one disaster.
-pub(super) struct CellJobs<'a> {
-    cell: &'a Cell,
+#[derive(Clone)]
+pub(super) struct CellJobs {
+    cell: Cell,
     /// Each total is the largest of any run.
     max: JobTotals,
     /// The runs in which a job was lost or ran twice.
@@ -40,14 +41,14 @@ pub(super) struct CellJobs<'a> {
     of: usize,
 }
 
-impl<'a> CellJobs<'a> {
+impl CellJobs {
     /// Leaves out the cells without jobs.
-    pub(super) fn all(comparison: &'a Comparison) -> Vec<CellJobs<'a>> {
+    pub(super) fn all(comparison: &Comparison) -> Vec<CellJobs> {
         let cells = comparison.plan.cells.iter().zip(&comparison.records);
         cells.filter_map(|(cell, records)| CellJobs::of(cell, records)).collect()
     }
 
-    fn of(cell: &'a Cell, records: &[Record]) -> Option<CellJobs<'a>> {
+    fn of(cell: &Cell, records: &[Record]) -> Option<CellJobs> {
         let totals = || records.iter().filter_map(|record| evidence(record).jobs);
         let max = totals().reduce(|mut max, run| {
             max.lost = max.lost.max(run.lost);
@@ -58,7 +59,7 @@ impl<'a> CellJobs<'a> {
             max
         })?;
         let runs = totals().filter(|run| run.lost != 0 || run.run_twice != 0).count();
-        Some(CellJobs { cell, max, runs, of: totals().count() })
+        Some(CellJobs { cell: cell.clone(), max, runs, of: totals().count() })
     }
 
     pub(super) fn json(&self) -> Value {
@@ -73,12 +74,12 @@ impl<'a> CellJobs<'a> {
 }
 
 /// One warning for each design that lost, repeated or moved a job, with its worst disasters.
-pub(super) fn warnings<'a>(cells: &[CellJobs<'a>]) -> Vec<(&'a str, Warning)> {
+pub(super) fn warnings(cells: &[CellJobs]) -> Vec<(String, Warning)> {
     let mut designs = Vec::from_iter(cells.iter().map(|one| one.cell.architecture.as_str()));
     designs.sort_unstable();
     designs.dedup();
 
-    let warning = |design: &'a str| {
+    let warning = |design: &str| {
         let worst = |size: fn(&JobTotals) -> u64| {
             let own = cells.iter().filter(|one| one.cell.architecture == design);
             own.filter(|one| size(&one.max) != 0).max_by_key(|one| size(&one.max))
@@ -104,7 +105,7 @@ pub(super) fn warnings<'a>(cells: &[CellJobs<'a>]) -> Vec<(&'a str, Warning)> {
             format!("{} ({})", texts.join(", "), parts[0].1)
         });
         let message = format!("jobs, at worst: {}", Vec::from_iter(by_disaster).join("; "));
-        Some((design, Warning { kind: "jobs", message }))
+        Some((design.to_owned(), Warning { kind: "jobs", message }))
     };
     designs.into_iter().filter_map(warning).collect()
 }

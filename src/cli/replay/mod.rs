@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use clap::{Args, Parser};
 use hadr_campaign::compare::Comparison;
-use hadr_campaign::internal::add_runs;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_report::command_line::unquoted;
@@ -21,9 +20,11 @@ use hadr_runner::{Session, Watch, Watched};
 use hadr_scenario::FileReader;
 use serde_json::Value;
 
+use super::campaign::Terminal;
 use super::ci::CiArgs;
 use super::common::{print, print_stderr};
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
+use crate::compare::driver::Driver;
 use crate::compare::stopping::Stopping;
 use crate::files::{Disk, read_json};
 use crate::mode::Mode;
@@ -245,14 +246,18 @@ fn replay_comparison(
 ) -> Outcome {
     saved.runs = Some(saved.runs().min(completed_runs(stored)));
     let grid = saved.grid(&registry)?;
-    let mut comparison = saved.simulate(&grid, &registry, None)?;
+    let spec = saved.spec();
+    let terminal = Terminal::new(saved.output.style.quiet);
+    let evaluator = terminal.evaluator(&registry, &saved.folder.cache.runs, saved.jobs);
+    let driver = Driver::new(&spec, &grid, evaluator, saved.parts.part(), None);
+    let mut comparison = saved.sample(&driver, &terminal)?;
 
     // The manifest lists the runs that targets added, so they do not depend on today's prices.
     let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
     if let Some(limit) = saved.max_runs {
         let counts = cells.iter().map(|cell| cell["runs"].as_array().map_or(0, Vec::len) as u64);
         let counts = Vec::from_iter(counts.map(|count| count.min(limit)));
-        add_runs(&mut comparison, &counts, |plan| saved.run_batch(plan, &grid, &registry, None))?;
+        driver.add_runs(&mut comparison, &counts)?;
     }
     let nouns = ["design/disaster pair", "design/disaster pairs"];
     verify_campaign(stored, &comparison, nouns, &registry)

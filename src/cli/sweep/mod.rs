@@ -23,12 +23,12 @@ use hadr_scenario::{Scenario, Vocabulary};
 use serde_json::json;
 
 use super::cache::CacheArgs;
-use super::campaign::{CampaignOptions, replicate, was_interrupted};
+use super::campaign::{Terminal, was_interrupted};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::compare::replicate::RUNS_MAX;
+use crate::compare::replicate::{RUNS_MAX, Replicator};
 use crate::files::write_files;
 use crate::mode::Mode;
 use crate::sweep::{SweepGrid, SweepSpec};
@@ -121,16 +121,15 @@ impl SweepArgs {
         registry: &Registry,
     ) -> Result<Comparison, Failure> {
         let shared = Vec::from_iter(scenarios.iter().cloned().map(Arc::new).map(Some));
-        let options = CampaignOptions {
-            part,
-            jobs: self.jobs,
-            quiet: self.output.style.quiet,
-            timelines: false,
+        let terminal = Terminal::new(self.output.style.quiet);
+        let replicator = Replicator {
+            evaluator: terminal.evaluator(registry, &self.cache.runs, self.jobs),
+            scenarios: &shared,
+            shard: part,
             checkpoint,
-            cache: &self.cache.runs,
-            reproduce: &self.spec().reproduce(),
+            reproduce: self.spec().reproduce(),
         };
-        let mut comparison = replicate(plan, &shared, registry, &options)?;
+        let mut comparison = terminal.replicate(&replicator, plan)?;
         for (scenario, records) in scenarios.iter().zip(&mut comparison.records) {
             let model =
                 RecoveryModel::new(scenario, &scenario.faults, &Default::default(), registry);

@@ -1,4 +1,4 @@
-//! Turns the runs of a comparison into statistics and an assessment that agree with each other.
+//! Assesses the runs of a comparison, and adds runs until its recommendation is decided.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,28 +14,17 @@ use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Disaster, Scenario};
 
-use super::cell::CellRuns;
 use super::{
-    Assessment, CellAssessment, DesignAssessment, Targets, UnmetObjective, assumptions, cell,
-    recommend, sampling, sensitivity, split_brain, tier, trade_off, untested,
+    Assessment, CellAssessment, CellStatus, DesignAssessment, Headline, Targets, UnmetObjective,
+    assumptions, cell, recommend, sampling, sensitivity, split_brain, tier, trade_off, untested,
 };
+use crate::case::Case;
 use crate::compare::{Cell, Comparison};
 use crate::cost::{data_sites, itemized_cost};
-use crate::decision::{Pick, PricedDesign, weigh};
-use crate::pool::{Panicked, Pool};
+use crate::evaluator::Evaluator;
+use crate::pool::Panicked;
 use crate::recovery::RecoveryModel;
-use crate::summary::{Summary, summarize};
 use crate::volumes::Volumes;
-use crate::year::years;
-
-/// The properties that fail whenever service resumes from an older copy.
-const LOSS_PROPERTIES: [&str; 5] = [
-    "audit/acked-writes-survive",
-    "log/applied-survives",
-    "log/committed-survives",
-    "log/complete",
-    "log/ids-unique",
-];
 
 /// A finished comparison and what it was made from.
 pub struct Study<'a> {
@@ -54,15 +43,15 @@ pub struct Study<'a> {
     pub cache: &'a RunCache,
 }
 
-/// The result of [`Study::evaluate`].
-#[non_exhaustive]
-pub struct Evaluation {
-    /// The runs, with provisioning, restore and transfer times added.
-    pub comparison: Comparison,
-    pub summary: Summary,
+/// An assessment, and the runs and inputs that it rests on.
+pub struct Assessed {
     pub assessment: Assessment,
-    /// The statistics of the same runs, with the sum of the interruptions as each RTO.
-    pub service_summary: Summary,
+    /// The runs as they were simulated, with those that the targets added.
+    pub simulated: Comparison,
+    /// By cell; `None` without faults.
+    pub cases: Vec<Option<Case>>,
+    /// By design.
+    pub(crate) latencies: Vec<WriteLatencies>,
 }
 
 /// The assumptions that sensitivity analysis varies.
@@ -83,7 +72,7 @@ type Unmet = (Vec<Violation>, Vec<Gap>);
 
 /// Objectives must hold in the runs, and also at the worst moment of the copy cycle. An assumed
 /// repair does not meet an objective that the runs miss.
-fn check(objectives: &Objectives, extended: &[Record], completed: &[Record]) -> Unmet {
+pub(crate) fn check(objectives: &Objectives, extended: &[Record], completed: &[Record]) -> Unmet {
     match objectives.of_design(extended) {
         _ if extended.is_empty() => Unmet::default(),
         unmet if unmet == Unmet::default() => (objectives.of_design(completed).0, Vec::new()),
@@ -97,144 +86,62 @@ fn describe((missed, undecided): Unmet) -> impl Iterator<Item = UnmetObjective> 
     all.map(|(text, undecided)| UnmetObjective { class: None, disaster: None, text, undecided })
 }
 
-/// The runs so far, in each form that the evaluation needs.
-struct Runs {
-    /// By cell.
-    prolonged: Vec<CellRuns>,
-    /// As simulated, with computed phases added to the services that recovered.
-    extended: Comparison,
-    /// As prolonged, with estimates in place of all figures.
-    completed: Comparison,
-}
-
-fn service_summary(mut extended: Comparison, prolonged: Vec<CellRuns>, inputs: &Inputs) -> Summary {
-    extended.records.iter_mut().flatten().for_each(|run| *run = run.at_service_level());
-    let records = prolonged.into_iter().map(|runs| runs.service).collect();
-    let mut completed = Comparison { plan: extended.plan.clone(), records };
-    for (at, model) in inputs.models.iter().enumerate() {
-        let Some(model) = model else { continue };
-        extended.records[at].iter_mut().for_each(|run| model.extend(run, &Objectives::default()));
-        completed.records[at].iter_mut().for_each(|run| model.complete(run));
-    }
-
-    // Objectives keep their own level, and annual figures need the completed runs.
-    for cell in &mut extended.plan.cells {
-        (cell.asked, cell.every) = (Objectives::default(), None);
-    }
-    let mut summary = Summary { years: years(&completed), ..summarize(&extended) };
-
-    // These two are inferred from outages. `Impact` has what was measured at this level.
-    for service in summary.cells.iter_mut().flat_map(|cell| &mut cell.services) {
-        (service.fitful, service.partial) = (0, 0);
-    }
-    summary
-}
-
-/// Like [`Study::evaluate`], but with `max_runs` it first adds runs to the cells that decide the
-/// recommendation. `add_runs` receives the number that each cell needs, and adds fewer to stop.
+/// Runs each design once without faults, verifies the runs and assesses them. With `max_runs`, it
+/// first adds runs to the cells that decide the recommendation. `add_runs` receives the number that
+/// each cell needs, and adds fewer to stop.
 ///
 /// # Errors
 /// Returns the error of `add_runs`, or that which `on_panic` makes of a panic.
-pub fn evaluate_sequentially<E>(
+pub fn assess_study<E>(
     study: &Study<'_>,
-    pool: &Pool<'_>,
+    evaluator: &Evaluator<'_>,
     max_runs: Option<u64>,
     mut add_runs: impl FnMut(&mut Comparison, &[u64]) -> Result<(), E>,
     on_panic: impl Fn(Panicked) -> E,
-) -> Result<Evaluation, E> {
+) -> Result<Assessed, E> {
     let plan = &study.comparison.plan;
-    let latencies = pool.run(study.designs.len(), |at| {
+    let latencies = evaluator.each("latency probes", study.designs.len(), |at| {
         let measure = || study.cache.write_latencies(study.designs[at], &study.registry, plan.root);
         if study.may_simulate { measure() } else { WriteLatencies::default() }
     });
     let latencies = latencies.map_err(&on_panic)?;
 
-    let (mut inputs, mut simulated) = (study.inputs(), study.comparison.clone());
-    let empty = Comparison::of(plan.clone(), Vec::new());
-    let prolonged = vec![CellRuns::default(); plan.cells.len()];
-    let mut runs = Runs { prolonged, extended: empty.clone(), completed: empty };
+    let mut simulated = study.comparison.clone();
+    let mut cases = study.cases();
     let mut is_stopped = false;
-    let (observed, cells) = loop {
-        study.take_new_runs(&simulated, &mut runs, &mut inputs, pool).map_err(&on_panic)?;
+    let (inputs, observed, cells) = loop {
+        let additions = cases.iter_mut().zip(&simulated.records).filter_map(|(case, records)| {
+            let new = &records[case.as_ref()?.runs.count()..];
+            Some((case.as_mut()?, new))
+        });
+        evaluator.verify("repair trials", additions).map_err(&on_panic)?;
+
+        let inputs = study.inputs(&cases);
         let designs = study.designs.iter().zip(&latencies);
-        let observed = Vec::from_iter(
-            designs.map(|(one, latency)| study.observe(one, latency, &inputs, &runs)),
-        );
-        let cells = study.cells(&inputs, &runs, cell::assess);
-        let interim = study.assess(&inputs, cells, &observed, max_runs);
+        let observed = designs.map(|(it, latency)| study.observe(it, latency, &simulated, &cases));
+        let observed = Vec::from_iter(observed);
+        let cells = study.cells(&inputs, &cases);
+        let interim = study.assess(&inputs, cells.clone(), &observed, max_runs);
 
         let wanted = sampling::next_counts(&interim, &simulated.run_counts());
-        let Some(wanted) = wanted.filter(|_| !is_stopped) else {
-            break (observed, interim.cells);
-        };
+        let Some(wanted) = wanted.filter(|_| !is_stopped) else { break (inputs, observed, cells) };
         add_runs(&mut simulated, &wanted)?;
         is_stopped = simulated.run_counts().iter().zip(&wanted).any(|(has, needs)| has < needs);
     };
 
+    let described = cells.iter().cloned().zip(&plan.cells).zip(&cases);
+    let described = described.map(|((assessed, cell), case)| study.describe(assessed, cell, case));
+    let mut assessment = study.assess(&inputs, described.collect(), &observed, max_runs);
     let vary = |inputs: &Inputs| {
-        let changed = inputs.are_models_changed.then(|| study.cells(inputs, &runs, cell::assess));
+        let changed = inputs.are_models_changed.then(|| study.cells(inputs, &cases));
         study.assess(inputs, changed.unwrap_or_else(|| cells.clone()), &observed, None)
     };
-    let described = study.cells(&inputs, &runs, cell::describe);
-    let mut assessment = study.assess(&inputs, described, &observed, max_runs);
     assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, vary);
     assessment.assumptions = assumptions::list(study, &inputs, &assessment);
-    Ok(study.summarise(assessment, simulated, runs, &inputs, &latencies))
+    Ok(Assessed { assessment, simulated, cases, latencies })
 }
 
 impl Study<'_> {
-    /// Runs each design once without faults, repeats runs that were cut short, and assesses them.
-    ///
-    /// # Errors
-    /// Returns the panic of one of those runs.
-    pub fn evaluate(&self, pool: &Pool<'_>) -> Result<Evaluation, Panicked> {
-        evaluate_sequentially(self, pool, None, |_, _| Ok(()), |panicked| panicked)
-    }
-
-    /// Adds the statistics that agree with `assessment`.
-    fn summarise(
-        &self,
-        assessment: Assessment,
-        simulated: Comparison,
-        Runs { prolonged, mut extended, completed }: Runs,
-        inputs: &Inputs,
-        latencies: &[WriteLatencies],
-    ) -> Evaluation {
-        let plan = &self.comparison.plan;
-        let service_summary = service_summary(simulated, prolonged, inputs);
-        for (cell, records) in assessment.cells.iter().zip(&mut extended.records) {
-            for record in records.iter_mut().filter(|_| cell.loss_within_target) {
-                record.violations.retain(|one| !LOSS_PROPERTIES.contains(&one.property));
-            }
-        }
-        let mut summary = Summary { years: years(&completed), ..summarize(&extended) };
-        for (at, cell) in summary.cells.iter_mut().enumerate() {
-            (cell.missed, cell.undecided) =
-                check(&plan.cells[at].asked, &extended.records[at], &completed.records[at]);
-        }
-        for (design, latency) in self.designs.iter().zip(latencies) {
-            // Latency does not depend on the disaster, so only the first cell reports it.
-            let mut cells = summary.cells.iter_mut().filter(|cell| cell.not_applicable.is_none());
-            if let Some(cell) = cells.find(|cell| cell.architecture == design.name) {
-                let (missed, undecided) = latency.check(&design.objectives);
-                cell.missed.extend(missed);
-                cell.undecided.extend(undecided);
-            }
-        }
-        let priced = self.designs.iter().zip(&inputs.volumes).map(|(design, volumes)| {
-            let (bill, _) = itemized_cost(design, self.prices, volumes);
-            PricedDesign { architecture: &design.name, bill }
-        });
-        let answer = assessment.recommendation.as_ref();
-        let pick = Pick::Given(&assessment);
-        let priced = Vec::from_iter(priced);
-        summary.decision = weigh(&completed, self.commands, &priced, pick, &self.prices.currency);
-        if let Some(decision) = &mut summary.decision {
-            decision.no_objectives = answer.is_none();
-        }
-        Evaluation { comparison: extended, summary, assessment, service_summary }
-    }
-
     /// Whether the designs serve one system. Kafka is no step up from HDFS, whatever it costs.
     fn are_alternatives(&self) -> bool {
         let systems = self.designs.iter().map(|design| {
@@ -243,7 +150,8 @@ impl Study<'_> {
         systems.reduce(|shared, own| &shared & &own).is_some_and(|shared| !shared.is_empty())
     }
 
-    fn inputs(&self) -> Inputs {
+    /// By cell; `None` without faults.
+    fn cases(&self) -> Vec<Option<Case>> {
         let cells = &self.comparison.plan.cells;
         let model = |cell: &Cell| {
             let design = self.designs.iter().find(|design| design.name == cell.architecture)?;
@@ -267,61 +175,49 @@ impl Study<'_> {
                 model.failure.class = *class;
             }
         }
-        let volumes = self.designs.iter().map(|design| Volumes::of(design, self.prices)).collect();
+        let cases = models.into_iter().enumerate().map(|(at, model)| {
+            let scenario = self.scenarios.get(at).cloned().flatten().filter(|_| self.may_simulate);
+            Some(Case::new(scenario, model?))
+        });
+        cases.collect()
+    }
+
+    fn inputs(&self, cases: &[Option<Case>]) -> Inputs {
         Inputs {
             prices: self.prices.clone(),
-            volumes,
-            models,
+            volumes: self.designs.iter().map(|design| Volumes::of(design, self.prices)).collect(),
+            models: cases.iter().map(|case| Some(case.as_ref()?.model.clone())).collect(),
             frequency_factor: 1.0,
             are_models_changed: false,
         }
     }
 
-    /// Appends to `runs` those of `simulated` that it lacks.
-    fn take_new_runs(
-        &self,
-        simulated: &Comparison,
-        runs: &mut Runs,
-        inputs: &mut Inputs,
-        pool: &Pool<'_>,
-    ) -> Result<(), Panicked> {
-        let known = simulated.records.iter().zip(&runs.extended.records);
-        let new = Vec::from_iter(known.map(|(all, known)| &all[known.len()..]));
-        let cells =
-            pool.run(new.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
-                (Some(model), Some(Some(one))) if self.may_simulate => {
-                    model.prolong(one, new[at], &self.registry, self.cache)
-                }
-                _ => (new[at].to_vec(), false),
-            })?;
-
-        for (at, (prolonged, is_cut_short)) in cells.into_iter().enumerate() {
-            let (mut extended, mut completed) = (new[at].to_vec(), prolonged.clone());
-            if let Some(model) = &mut inputs.models[at] {
-                model.is_cut_short |= is_cut_short;
-                let objectives = &simulated.plan.cells[at].asked;
-                extended.iter_mut().for_each(|run| model.extend(run, objectives));
-                completed.iter_mut().for_each(|run| model.complete(run));
+    fn cells(&self, inputs: &Inputs, cases: &[Option<Case>]) -> Vec<CellAssessment> {
+        let cells = self.comparison.plan.cells.iter().enumerate().map(|(at, cell)| {
+            let Some((case, model)) = cases[at].as_ref().zip(inputs.models[at].as_ref()) else {
+                return cell::blank(cell, None, &self.comparison.records[at]);
+            };
+            let blank = cell::blank(cell, Some(model), case.runs.records());
+            match blank.status == CellStatus::Assessed {
+                true => cell::assess(blank, case, model, &self.targets),
+                false => blank,
             }
-            runs.extended.records[at].extend(extended);
-            runs.completed.records[at].extend(completed);
-            runs.prolonged[at].extend(prolonged);
-        }
-        runs.extended.plan.runs = simulated.plan.runs;
-        runs.completed.plan.runs = simulated.plan.runs;
-        Ok(())
+        });
+        cells.collect()
     }
 
-    fn cells(
+    fn describe(
         &self,
-        inputs: &Inputs,
-        runs: &Runs,
-        assess: fn(&Cell, Option<&RecoveryModel>, &CellRuns, &Targets) -> CellAssessment,
-    ) -> Vec<CellAssessment> {
-        let cells = self.comparison.plan.cells.iter().zip(&inputs.models).zip(&runs.prolonged);
-        cells
-            .map(|((cell, model), runs)| assess(cell, model.as_ref(), runs, &self.targets))
-            .collect()
+        mut own: CellAssessment,
+        cell: &Cell,
+        case: &Option<Case>,
+    ) -> CellAssessment {
+        let has_runs = own.status != CellStatus::NotApplicable;
+        own.headline = has_runs.then(|| Headline::of(&own.samples, self.targets.confidence));
+        match case.as_ref().filter(|_| own.status == CellStatus::Assessed) {
+            Some(case) => cell::describe(own, cell, case, &self.targets),
+            None => own,
+        }
     }
 
     /// The parts of a design's assessment that sensitivity analysis leaves unchanged.
@@ -329,8 +225,8 @@ impl Study<'_> {
         &self,
         design: &Scenario,
         latencies: &WriteLatencies,
-        inputs: &Inputs,
-        runs: &Runs,
+        simulated: &Comparison,
+        cases: &[Option<Case>],
     ) -> DesignAssessment {
         // A design without objectives, such as the baseline, is held to those of another.
         let mut sources = [design].into_iter().chain(self.designs.iter().copied());
@@ -339,14 +235,14 @@ impl Study<'_> {
         let mut split_brain = Vec::new();
         let cells = self.comparison.plan.cells.iter().enumerate();
         for (at, cell) in cells.filter(|(_, cell)| cell.architecture == design.name) {
-            let Some(model) = &inputs.models[at] else { continue };
-            split_brain.extend(split_brain::risk(
-                &cell.disaster,
-                model,
-                &runs.prolonged[at].strict,
-            ));
-            let (extended, completed) = (&runs.extended.records[at], &runs.completed.records[at]);
-            let unmet = describe(check(&Objectives::by(source), extended, completed));
+            let Some(Case { model, runs, .. }) = &cases[at] else { continue };
+            split_brain.extend(split_brain::risk(&cell.disaster, model, runs.records()));
+            if source.objectives.is_empty() {
+                continue;
+            }
+            let extended = model.extended(&simulated.records[at], &cell.asked);
+            let completed = model.completed(runs.records());
+            let unmet = describe(check(&Objectives::by(source), &extended, &completed));
             objectives.extend(unmet.map(|objective| UnmetObjective {
                 class: Some(model.failure.class),
                 disaster: Some(cell.disaster.clone()),

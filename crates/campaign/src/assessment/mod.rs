@@ -8,8 +8,9 @@ mod assumptions;
 mod cell;
 mod confidence;
 mod design;
+mod estimated;
 pub(crate) mod evaluate;
-mod from_summary;
+pub(crate) mod figures;
 mod headline;
 mod impact;
 mod misses;
@@ -19,11 +20,10 @@ mod sensitivity;
 pub(crate) mod slowness;
 mod split_brain;
 mod targets;
-mod tier;
+pub(crate) mod tier;
 mod trade_off;
 pub(crate) mod untested;
 mod verdict;
-pub(crate) mod verified_runs;
 
 use serde::Serialize;
 
@@ -31,7 +31,7 @@ pub use self::assumptions::Assumption;
 pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
 pub use self::confidence::Confidence;
 pub use self::design::{ClassFigures, DesignAssessment, UnmetObjective, WriteLatency};
-pub use self::evaluate::{Evaluation, Study};
+pub use self::evaluate::Study;
 pub use self::headline::{DesignHeadline, Distribution, Headline};
 pub use self::impact::Impact;
 pub use self::misses::{DesignVerdict, Miss};
@@ -42,7 +42,6 @@ pub use self::targets::{ClassTargets, Targets};
 pub use self::tier::TierScale;
 pub use self::trade_off::{Change, CostStep};
 pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
-use crate::gate::{Gate, GateOutcome};
 use crate::recovery::FailureClass;
 
 /// The conclusions of a comparison.
@@ -84,19 +83,5 @@ impl Assessment {
             true => self.recommendation.as_ref()?.is_met(None),
             false => Some(true),
         }
-    }
-}
-
-impl Gate {
-    /// Also requires that some design meets the RTO and RPO targets.
-    #[must_use]
-    pub fn with_targets(mut self, assessment: &Assessment) -> Gate {
-        self.outcome = match (assessment.meets_targets(), self.outcome) {
-            (_, kept @ (GateOutcome::Regressed | GateOutcome::Interrupted)) => kept,
-            (Some(false), _) => GateOutcome::ObjectiveMissed,
-            (None, GateOutcome::Passed) => GateOutcome::ObjectiveUndecided,
-            (_, kept) => kept,
-        };
-        self
     }
 }

@@ -4,6 +4,7 @@ use hadr_runner::Record;
 use serde::Serialize;
 
 use crate::compare::counted_runs;
+use crate::grade::Grade;
 use crate::recovery::{FailureClass, RecoveryModel, switched_at};
 
 /// What prevents a split brain from harming clients.
@@ -47,38 +48,52 @@ pub struct SplitBrainRisk {
     pub mitigation: Mitigation,
 }
 
+/// A run does not count if its failover would not happen, as the main site returns first.
+fn possible<'a>(
+    model: &RecoveryModel,
+    records: &'a [Record],
+) -> impl Iterator<Item = &'a Record> + Clone {
+    records.iter().filter(|run| !model.fails_over_too_soon(run))
+}
+
+pub(super) fn worst(model: &RecoveryModel, records: &[Record]) -> Grade {
+    possible(model, records).map(Grade::of_run).max().unwrap_or_default()
+}
+
 pub(super) fn risk(
     disaster: &str,
     model: &RecoveryModel,
     records: &[Record],
 ) -> Option<SplitBrainRisk> {
-    let possible = records.iter().filter(|run| !model.fails_over_too_soon(run));
-    let resources = possible.clone().flat_map(|record| &record.split_brain);
-    let worst = resources.max_by_key(|resource| resource.found.grade())?;
-    let (grade, class) = (worst.found.grade(), model.failure.class);
-    let affected =
-        possible.filter(|run| run.split_brain.iter().any(|one| one.found.grade() == grade));
+    let grade = worst(model, records);
+    let class = model.failure.class;
+    let affected = possible(model, records).filter(|run| Grade::of_run(run) == grade);
+    let resources = affected.clone().flat_map(|run| &run.split_brain);
+    let resource = resources.max_by_key(|resource| resource.found.grade())?;
+
     let loses_writes_locally = |run: &Record| {
         let mut losses = run.services.iter().filter_map(|service| service.measure.loss);
         switched_at(run).is_none() && losses.any(|loss| 0 < loss.lost_ops)
     };
     let mitigation = match grade {
-        0 => return None,
+        Grade::None => return None,
         // A partitioned store can acknowledge writes although no client calls it directly.
-        1 if class == FailureClass::Partition && affected.clone().any(loses_writes_locally) => {
+        Grade::DualActive
+            if class == FailureClass::Partition && affected.clone().any(loses_writes_locally) =>
+        {
             Mitigation::FenceNode
         }
-        1 => Mitigation::NoneNeeded,
+        Grade::DualActive => Mitigation::NoneNeeded,
         _ if affected.clone().all(|run| switched_at(run).is_none()) => Mitigation::FenceNode,
         _ if model.failure.has_failback => Mitigation::StopWriters,
         _ if class.is_site_level() => Mitigation::ReadOnlyReturn,
-        _ => Mitigation::FenceSite,
+        Grade::StaleReads | Grade::Divergence => Mitigation::FenceSite,
     };
     Some(SplitBrainRisk {
         disaster: disaster.to_owned(),
         class,
-        grade,
-        resource: worst.resource.clone(),
+        grade: grade.number(),
+        resource: resource.resource.clone(),
         runs: affected.count(),
         of: counted_runs(records).count(),
         mitigation,

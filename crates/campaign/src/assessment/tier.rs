@@ -31,7 +31,7 @@ pub struct TierScale {
     levels: [Limits; 6],
 }
 
-pub(super) const SCALE: TierScale = TierScale {
+pub(crate) const SCALE: TierScale = TierScale {
     standard: "GB/T 20988-2007",
     superseded_by: "GB/T 20988-2025",
     thresholds: "assumed",

@@ -19,6 +19,7 @@ use hadr_scenario::Scenario;
 use self::episode::{Episode, Exposure};
 use self::splitting::{Stratum, split};
 use super::year::YEAR;
+use crate::grade::Grade;
 
 /// The most episodes simulated per stratum and replication.
 const SAMPLE_MAX: u64 = 8;
@@ -100,7 +101,7 @@ pub fn run_episode(warm: &Session, exposures: &[Exposure], episode: &Episode) ->
             at_least: measure.rto.censored(),
             loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops || loss.rpo_at_least),
             unaudited: measure.loss.is_some_and(|loss| loss.rpo.is_none()),
-            splits: resources.any(|resource| 2 <= resource.found.grade()),
+            splits: resources.any(|resource| Grade::of(resource.found.grade()).is_harmful()),
         };
         (name, cost)
     };

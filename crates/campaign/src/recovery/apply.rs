@@ -221,8 +221,22 @@ impl RecoveryModel {
         record
     }
 
-    /// Replaces each RTO and RPO with its estimate, also for services that did not recover.
-    pub(crate) fn complete(&self, record: &mut Record) {
+    /// Copies of `records` after [`Self::extend`].
+    pub(crate) fn extended(&self, records: &[Record], objectives: &Objectives) -> Vec<Record> {
+        let mut copies = records.to_vec();
+        copies.iter_mut().for_each(|record| self.extend(record, objectives));
+        copies
+    }
+
+    /// Copies of `records` with estimates in place of each RTO and RPO, also for services that did
+    /// not recover.
+    pub(crate) fn completed(&self, records: &[Record]) -> Vec<Record> {
+        let mut copies = records.to_vec();
+        copies.iter_mut().for_each(|record| self.complete(record));
+        copies
+    }
+
+    fn complete(&self, record: &mut Record) {
         let restored = self.restored_estimates(record);
         let both =
             self.estimates(record).into_iter().zip(self.estimates(&record.at_service_level()));

@@ -12,7 +12,7 @@ use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 use hadr_scenario::internal::client_restart_time;
 
-use super::trials::Trials;
+use super::trials::{TrialResults, Trials};
 use super::{FailureClass, RecoveryModel, elapsed, is_unrecovered, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
@@ -25,6 +25,22 @@ const MONITORING: SimDuration = SimDuration::from_secs(2 * 3_600);
 const CONSEQUENCES_MAX: usize = 3;
 /// A run is not repeated if that is expected to take more events.
 const EVENTS_MAX: u64 = 50_000_000;
+
+/// If more time changes nothing in this many runs in a row, the design needs an operator.
+const FUTILE_MAX: usize = 2;
+
+/// What the earlier runs of a cell have shown. With it, the result of a seed does not depend on
+/// how the seeds are divided into batches.
+#[derive(Clone, Default)]
+pub(crate) struct Verification {
+    /// Whether some run would take too long to repeat.
+    pub(crate) is_cut_short: bool,
+    /// The last runs in a row whose repeat with more time changed nothing.
+    futile_repeats: usize,
+    /// Whether some run still had a pending consequence after all its repeats.
+    has_endless_consequence: bool,
+    trials: TrialResults,
+}
 
 /// Whether a repeat of `record` that lasts `duration` is expected to stay within the event limit.
 pub(super) fn is_affordable(record: &Record, duration: SimDuration) -> bool {
@@ -93,35 +109,40 @@ impl RecoveryModel {
         registry: &Arc<Registry>,
         cache: &RunCache,
     ) -> Vec<Record> {
-        let (records, is_cut_short) = self.prolong(scenario, records, registry, cache);
-        self.is_cut_short = is_cut_short;
+        let mut verification = Verification::default();
+        let records = self.prolong(scenario, records, registry, cache, &mut verification);
+        self.is_cut_short = verification.is_cut_short;
         records
     }
 
-    /// Returns the [verified](Self::verified) runs, and whether any would take too long to repeat.
+    /// Returns the [verified](Self::verified) runs, which follow those that `known` describes.
     pub(crate) fn prolong(
         &self,
         scenario: &Scenario,
         records: &[Record],
         registry: &Arc<Registry>,
         cache: &RunCache,
-    ) -> (Vec<Record>, bool) {
+        known: &mut Verification,
+    ) -> Vec<Record> {
         let mut records = Vec::from_iter(records.iter().cloned().map(Record::without_timeline));
         let repeat = |record: &Record, horizon| {
             let mut longer = scenario.clone();
             longer.run.horizon = horizon;
             cache.run(&longer, registry, record.seed, Watch::default()).ok()
         };
-        let is_cut_short = self.await_recovery(scenario, &mut records, repeat).is_none();
-        self.await_consequences(&mut records, repeat);
+        known.is_cut_short = known.is_cut_short
+            || self.await_recovery(scenario, &mut records, repeat, known).is_none();
+        self.await_consequences(&mut records, repeat, known);
 
         let mut trials = Trials::new(self, scenario, registry, cache);
+        trials.known = std::mem::take(&mut known.trials);
         trials.audit_lost_site(&mut records);
         trials.audit_lost_hosts(&mut records);
-        if !is_cut_short {
+        if !known.is_cut_short {
             records.iter_mut().for_each(|record| trials.try_repairs(record));
         }
-        (records, is_cut_short)
+        known.trials = trials.known;
+        records
     }
 
     /// Returns `None` if a run would take too long to repeat.
@@ -130,9 +151,12 @@ impl RecoveryModel {
         scenario: &Scenario,
         records: &mut [Record],
         repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
+        known: &mut Verification,
     ) -> Option<()> {
-        let mut futile = 0;
         for record in records {
+            if known.futile_repeats == FUTILE_MAX {
+                break;
+            }
             let Some(horizon) = self.longer_horizon(scenario, record) else { continue };
             // Operators are usually done long before their limit.
             let expected = horizon.min(self.failure.schedule_end + AUTOMATIC);
@@ -147,12 +171,7 @@ impl RecoveryModel {
                 && repeated.faults == record.faults
                 && switched_at(&repeated) == switched_at(record);
             *record = repeated;
-
-            // If more time changes nothing in two runs in a row, the design needs an operator.
-            futile = if is_same { futile + 1 } else { 0 };
-            if futile == 2 {
-                break;
-            }
+            known.futile_repeats = if is_same { known.futile_repeats + 1 } else { 0 };
         }
         Some(())
     }
@@ -161,11 +180,16 @@ impl RecoveryModel {
         &self,
         records: &mut [Record],
         repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
+        known: &mut Verification,
     ) {
         let is_pending = |record: &Record| {
             !evidence(record).pending.is_empty() && self.surviving(record).next().is_some()
         };
         for record in records {
+            // The other runs would stay unknown too, at the same cost each.
+            if known.has_endless_consequence {
+                break;
+            }
             for _ in 0..CONSEQUENCES_MAX {
                 // The service must also have time to recover from the consequence.
                 let horizon =
@@ -174,11 +198,7 @@ impl RecoveryModel {
                 let Some(repeated) = horizon.and_then(|it| repeat(record, it)) else { break };
                 *record = repeated;
             }
-
-            // The other runs would stay unknown too, at the same cost each.
-            if is_pending(record) {
-                break;
-            }
+            known.has_endless_consequence = is_pending(record);
         }
     }
 }

@@ -43,6 +43,7 @@ use self::failure::Failure;
 pub use self::failure::FailureClass;
 pub(crate) use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, LabelledPhase, Seconds};
+pub(crate) use self::horizon::Verification;
 pub(crate) use self::stores::is_dataless_node;
 use self::stores::{Finder, Store};
 use self::trials::Trials;

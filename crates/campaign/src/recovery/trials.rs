@@ -44,7 +44,15 @@ pub(super) struct Trials<'a> {
     scenario: &'a Scenario,
     registry: &'a Arc<Registry>,
     cache: &'a RunCache,
-    results: BTreeMap<(Remedy, Symptom), Vec<Trial>>,
+    pub(super) known: TrialResults,
+}
+
+/// The results that later runs of the same cell may reuse.
+#[derive(Clone, Default)]
+pub(super) struct TrialResults {
+    repairs: BTreeMap<(Remedy, Symptom), Vec<Trial>>,
+    /// What the disk audit found with the lost hardware wiped. The first run stands for all.
+    destroyed: Option<Vec<DestroyedData>>,
 }
 
 impl Symptom {
@@ -77,13 +85,13 @@ fn repair_time(record: &Record) -> SimTime {
 }
 
 impl<'a> Trials<'a> {
-    pub(super) const fn new(
+    pub(super) fn new(
         model: &'a RecoveryModel,
         scenario: &'a Scenario,
         registry: &'a Arc<Registry>,
         cache: &'a RunCache,
     ) -> Trials<'a> {
-        Trials { model, scenario, registry, cache, results: BTreeMap::new() }
+        Trials { model, scenario, registry, cache, known: TrialResults::default() }
     }
 
     /// Stores in `records` what a destroyed site took with it, if it held part of a cluster or
@@ -91,7 +99,7 @@ impl<'a> Trials<'a> {
     ///
     /// The surviving servers may accept writes although some data had all its replicas in that
     /// site. The disk audit counts them in a run that also wipes the site's disks.
-    pub(super) fn audit_lost_site(&self, records: &mut [Record]) {
+    pub(super) fn audit_lost_site(&mut self, records: &mut [Record]) {
         let failure = &self.model.failure;
         let is_gone = |holder: &ProcessSpec| failure.lost_with_site.contains(&holder.host);
         let mut stores = self.model.copies.values().flat_map(|copies| &copies.stores);
@@ -103,7 +111,7 @@ impl<'a> Trials<'a> {
         let Some(first) = first.filter(|_| is_stretched || is_weakened) else { return };
 
         let wipes = self.power_losses(first).map(|(fault, _)| (fault, fault.target.clone()));
-        let destroyed = self.destroyed_by(wipes, first).into_iter();
+        let destroyed = self.destroyed_by(wipes, first).iter().cloned();
         let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
         let lost = BTreeMap::from_iter(lost);
         for record in records.iter_mut().filter(|record| !record.faults_were_ineffective()) {
@@ -112,12 +120,12 @@ impl<'a> Trials<'a> {
     }
 
     /// Stores in `records` which stores have data only on a host or rack that never returns.
-    pub(super) fn audit_lost_hosts(&self, records: &mut [Record]) {
+    pub(super) fn audit_lost_hosts(&mut self, records: &mut [Record]) {
         if !self.model.failure.lost_with_site.is_empty() {
             return;
         }
 
-        let (hosts, mut audit) = (&self.scenario.topology.hosts, None);
+        let hosts = &self.scenario.topology.hosts;
         for record in records {
             // A selector would pick another host once the first has failed.
             let lost = self.lost_hosts(record);
@@ -131,11 +139,9 @@ impl<'a> Trials<'a> {
                 if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
                     return true;
                 }
-                store.home().shard_holders().any(is_gone) && {
-                    let found =
-                        audit.get_or_insert_with(|| self.destroyed_by(wipes.clone(), record));
-                    found.iter().any(|data| data.store == store.name())
-                }
+                let is_named = |data: &DestroyedData| data.store == store.name();
+                store.home().shard_holders().any(is_gone)
+                    && self.destroyed_by(wipes.clone(), record).iter().any(is_named)
             });
             evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
         }
@@ -174,6 +180,15 @@ impl<'a> Trials<'a> {
 
     /// What the disk audit finds in a repeat of `record` in which each fault also wipes a target.
     fn destroyed_by(
+        &mut self,
+        wipes: impl Iterator<Item = (&'a Fault, Target)>,
+        record: &Record,
+    ) -> &[DestroyedData] {
+        let destroyed = self.known.destroyed.take().unwrap_or_else(|| self.audit(wipes, record));
+        self.known.destroyed.insert(destroyed)
+    }
+
+    fn audit(
         &self,
         wipes: impl Iterator<Item = (&'a Fault, Target)>,
         record: &Record,
@@ -233,7 +248,7 @@ impl<'a> Trials<'a> {
                 None => self.settled(remedy, symptom).cloned(),
             };
             let Some(trial) = trial.filter(|_| applies(symptom)) else { return true };
-            self.results.entry((remedy, symptom.clone())).or_default().push(trial.clone());
+            self.known.repairs.entry((remedy, symptom.clone())).or_default().push(trial.clone());
 
             let Repairs { service_level, full_recovery, .. } = &mut evidence_mut(record).repairs;
             let is_open = trial.recovered_after.is_none();
@@ -279,7 +294,7 @@ impl<'a> Trials<'a> {
     /// is never assumed, because it can depend on what was in flight at the fault. So can the loss
     /// that a forced start causes.
     fn settled(&self, remedy: Remedy, symptom: &Symptom) -> Option<&Trial> {
-        let results = self.results.get(&(remedy, symptom.clone()))?;
+        let results = self.known.repairs.get(&(remedy, symptom.clone()))?;
         let cures = results.iter().filter(|trial| trial.recovered_after.is_some()).count();
         let may_assume_cure = !symptom.is_down && remedy.forces.is_none();
         let is_settled = cures == 0 || cures == results.len() && may_assume_cure;

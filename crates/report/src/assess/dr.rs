@@ -1,9 +1,10 @@
 //! The inputs and the table of the DR designs, as text.
 
 use hadr_assess::dr::DrStudy;
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure};
 
-use super::wording::{split_brain, verdict};
+use super::wording::verdict;
 use crate::compare::conclusion::headline;
 use crate::compare::decision::grouped;
 use crate::compare::figures::figure;
@@ -46,7 +47,7 @@ pub(super) fn table(DrStudy { assessment, .. }: &DrStudy) -> Vec<Vec<String>> {
             let both = found.map_or([Figure::UNKNOWN; 2], |found| [found.rto_tail, found.rpo]);
             both.map(figure).join("/")
         });
-        let grade = split_brain(design.split_brain.first().map_or(0, |risk| risk.grade));
+        let grade = Grade::of(design.split_brain.first().map_or(0, |risk| risk.grade)).name();
         let name = design.architecture.clone();
         let mut row = vec![name, site, region, grade.to_string(), grouped(design.annual_cost)];
         row.extend(

@@ -2,7 +2,8 @@
 
 use hadr_assess::ClusterAssessment;
 use hadr_assess::dr::DrStudy;
-use hadr_assess::outcome::{Outcome, STALE_READS};
+use hadr_assess::outcome::Outcome;
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::FigureKind;
 use hadr_check::Severity;
 use hadr_check::internal::{Mistake, mistakes};
@@ -122,13 +123,13 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
             "percent": (ms(outcome) * 100 / scale).min(100),
             "assumed": outcome.needs_operator(),
             "lossy": outcome.loses_data(),
-            "harmful": STALE_READS <= outcome.split_brain_grade,
+            "harmful": outcome.split_brain_grade.is_harmful(),
             "verdict": wording::target_verdict(outcome, targets),
             "provisional": outcome.verdict(targets).is_provisional(),
             "median": figure(outcome.headline_median),
             "full_recovery": figure(outcome.full_recovery.rto),
             "interruptions": outcome.interruptions,
-            "reads_unmeasured": outcome.split_brain_grade == 1 && !outcome.stale_reads_measured,
+            "reads_unmeasured": outcome.split_brain_grade == Grade::DualActive && !outcome.stale_reads_measured,
             "partial": outcome.partial_outage,
             "degraded": outcome.degradation.as_ref().map(wording::degraded),
             "slow": wording::slow(outcome),

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use hadr_assess::ClusterAssessment;
-use hadr_assess::outcome::{Outcome, STALE_READS};
+use hadr_assess::outcome::Outcome;
 use hadr_campaign::recovery::FigureKind;
 use hadr_check::Severity;
 
@@ -176,7 +176,7 @@ impl Screen<'_> {
             Reverse((
                 outcome.meets(targets) != Some(true),
                 outcome.loses_data(),
-                STALE_READS <= outcome.split_brain_grade,
+                outcome.split_brain_grade.is_harmful(),
                 outcome.headline.rto,
             ))
         });

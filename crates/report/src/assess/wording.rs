@@ -42,18 +42,9 @@ pub(super) fn rto(outcome: &Outcome) -> String {
     format!("{}{}", figure(outcome.headline.rto), if is_repair_assumed(outcome) { "*" } else { "" })
 }
 
-pub(super) const fn split_brain(grade: u8) -> &'static str {
-    match grade {
-        0 => "none",
-        1 => "dual active",
-        2 => "stale reads",
-        _ => "divergence",
-    }
-}
-
 /// The RTO, RPO and split brain.
 pub(super) fn figures(outcome: &Outcome) -> [String; 3] {
-    let grade = split_brain(outcome.split_brain_grade);
+    let grade = outcome.split_brain_grade.name();
     let grade = if outcome.split_brain_measured { grade } else { "not measured" };
     [rto(outcome), figure(outcome.rpo), grade.to_string()]
 }

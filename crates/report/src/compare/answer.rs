@@ -1,6 +1,7 @@
 //! States the recommendation and how sure it is.
 
 use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::FailureClass;
 
 use super::figures::{self, figure, grouped_by_text};
@@ -179,7 +180,8 @@ fn doubt(answer: &Answer, design: &DesignVerdict) -> String {
 pub fn divergence(assessment: &Assessment, answer: &Answer) -> Option<String> {
     let name = named_design(answer)?;
     let design = assessment.designs.iter().find(|design| design.architecture == *name)?;
-    let risk = design.split_brain.first().filter(|risk| risk.grade == 3)?;
+    let risk =
+        design.split_brain.first().filter(|risk| Grade::of(risk.grade) == Grade::Divergence)?;
     Some(format!(
         "Warning: {name} diverges under {} ({}/{} runs): both sides accept writes. Mitigation: {}.",
         risk.disaster,

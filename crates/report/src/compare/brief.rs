@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use hadr_campaign::assessment::{Assessment, CellStatus, ClassFigures, DesignAssessment};
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::Summary;
 use hadr_text::wrap_name;
 
-use super::conclusion::{GRADES, headline, reasons, section};
+use super::conclusion::{headline, reasons, section};
 use super::decision::grouped;
 use super::figures::{WIDTH, figure, level, ms, paragraph, redone_writes, sum, time};
 use super::text::write_line;
@@ -99,8 +100,8 @@ pub(super) fn designs(
         ([scope, &tail], &|design| worst(design, |figures| figures.rto_tail)),
         ([scope, "RPO"], &|design| worst(design, |figures| figures.rpo)),
         (["split", "brain"], &|design| {
-            let grade = design.split_brain.first().map_or(0, |risk| risk.grade);
-            design.classes.first().map(|_| GRADES[usize::from(grade)].to_owned())
+            let seen = design.split_brain.first().map(|risk| Grade::of(risk.grade).name());
+            design.classes.first().map(|_| seen.unwrap_or("none seen").to_owned())
         }),
         (["uptime*", "%"], &|design| {
             let ppm = design.headline.availability_ppm?.min(999_999);
@@ -228,7 +229,9 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
     {
         text.push_str(" The write latencies are of different services.");
     }
-    if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
+    if designs().any(|design| {
+        design.split_brain.first().is_some_and(|risk| Grade::of(risk.grade) == Grade::DualActive)
+    }) {
         text.push_str(" Dual active: no harm to the clients tested.");
     }
     if designs().any(|design| design.headline.tier.is_some()) {

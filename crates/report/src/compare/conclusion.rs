@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use hadr_campaign::assessment::{
     Answer, Assessment, Change, Headline, Miss, Mitigation, Sensitivity,
 };
+use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::Figure;
 
 use super::decision::grouped;
@@ -12,8 +13,6 @@ use super::figures::{self, figure, grouped_by_text, paragraph};
 use super::{answer, impact};
 use crate::format::paint::{Ink, Paint};
 use crate::run::text::TextOptions;
-
-pub(super) const GRADES: [&str; 4] = ["none seen", "dual active", "stale reads", "divergence"];
 
 /// The answer in a sentence or two.
 pub(crate) fn headline(assessment: &Assessment, paint: Paint) -> String {
@@ -214,7 +213,7 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
         {
             add(format!(
                 "{} under {} ({}/{} runs). Mitigation: {}",
-                GRADES[usize::from(risk.grade)],
+                Grade::of(risk.grade).name(),
                 risk.disaster,
                 risk.runs,
                 risk.of,

@@ -4,7 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::assessment::{Assessment, Evaluation};
+use hadr_campaign::Evaluation;
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::decision::Decision;
 use hadr_campaign::level::level;

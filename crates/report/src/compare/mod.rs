@@ -14,6 +14,7 @@ pub mod page;
 mod phase_columns;
 pub mod planes;
 mod planes_text;
+pub mod results;
 pub(super) mod risks;
 pub mod runs_csv;
 pub mod table;

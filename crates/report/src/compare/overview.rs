@@ -5,6 +5,7 @@
 //! shortest outage.
 
 use hadr_campaign::assessment::Assessment;
+use hadr_campaign::internal::Grade;
 use hadr_campaign::level::level;
 use hadr_campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
 use hadr_core::engine::time::SimDuration;
@@ -295,8 +296,8 @@ fn service_flags(
 
 /// The flag for a split brain, if there was one.
 fn split_brain_flag(seen: &ObservedGrade, name: &str) -> Option<Flag> {
-    let ink = if seen.grade == 1 { Ink::Doubt } else { Ink::Bad };
-    flag(name, (seen.share.events, seen.share.of), ink).filter(|_| seen.grade != 0)
+    let ink = if seen.grade == Grade::DualActive { Ink::Doubt } else { Ink::Bad };
+    flag(name, (seen.share.events, seen.share.of), ink).filter(|_| seen.grade != Grade::None)
 }
 
 #[cfg(test)]

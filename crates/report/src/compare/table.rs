@@ -1,6 +1,7 @@
 //! Builds the comparison tables, one per disaster and service, independently of output format.
 
 use hadr_campaign::assessment::{Assessment, CellAssessment};
+use hadr_campaign::internal::Grade;
 use hadr_campaign::summary::{
     CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
     Summary, graded,
@@ -224,7 +225,7 @@ fn rpo(service: &ServiceSummary) -> Entry {
 
 /// An observed split-brain grade.
 pub(crate) struct ObservedGrade {
-    pub(crate) grade: usize,
+    pub(crate) grade: Grade,
     pub(crate) name: &'static str,
     /// The share of runs that reached it.
     pub(crate) share: Share,
@@ -244,21 +245,20 @@ impl ObservedGrade {
 /// The worst grade among the resources that `service` depends on, or among all resources for
 /// `None`.
 pub(crate) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<ObservedGrade> {
-    const GRADES: [&str; 4] = ["none", "dual active", "stale reads", "divergence"];
-    (0..4).rev().find_map(|grade| {
+    Grade::ALL.into_iter().rev().find_map(|grade| {
         let is_relevant = |resource: &&ResourceSummary| {
             service.is_none_or(|service| resource.services.iter().any(|name| name == service))
         };
         let seen = cell.split_brain.iter().filter(is_relevant);
-        let share = graded(seen.clone(), grade)?;
+        let share = graded(seen.clone(), grade.number().into())?;
         let is_open = seen.clone().any(|resource| resource.dual_is_open);
         let longest = seen.map(|resource| resource.dual_belief_most).max()?;
-        let window = (grade == 1).then(|| match longest.as_millis() {
+        let window = (grade == Grade::DualActive).then(|| match longest.as_millis() {
             _ if is_open => format!("> {}", rounded(longest)),
             0..1_000 => "< 1 s".to_owned(),
             1_000.. => rounded(longest),
         });
-        (0 < share.events).then_some(ObservedGrade { grade, name: GRADES[grade], share, window })
+        (0 < share.events).then_some(ObservedGrade { grade, name: grade.name(), share, window })
     })
 }
 
@@ -267,12 +267,15 @@ fn split_brain(cell: &CellSummary, service: &str) -> Entry {
         return plain(NO_VALUE);
     };
     let ink = match grade {
-        0 => None,
-        1 => Some(Ink::Doubt),
-        _ => Some(Ink::Bad),
+        Grade::None => None,
+        Grade::DualActive => Some(Ink::Doubt),
+        Grade::StaleReads | Grade::Divergence => Some(Ink::Bad),
     };
-    let beneath =
-        if grade == 0 { String::new() } else { format!("{}/{} runs", share.events, share.of) };
+    let beneath = if grade == Grade::None {
+        String::new()
+    } else {
+        format!("{}/{} runs", share.events, share.of)
+    };
     Entry { value: seen.title(), beneath, ink }
 }
 

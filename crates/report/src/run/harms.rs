@@ -1,5 +1,6 @@
 //! Describes the staleness of reads, and the harms that a run could not have seen.
 
+use hadr_campaign::internal::Grade;
 use hadr_runner::record::{Record, ResourceRecord, ServiceRecord};
 use hadr_text::rounded;
 
@@ -28,7 +29,8 @@ pub(super) fn count(count: u64, noun: &str, is_measured: bool) -> String {
 
 /// The higher grades of a split brain that the workload could not have shown.
 pub(super) fn unmeasured_grades(record: &Record, resource: &ResourceRecord) -> Option<String> {
-    let lacks_reads = resource.found.grade() < 2 && !record.measures_stale_reads_of(resource);
+    let lacks_reads = !Grade::of(resource.found.grade()).is_harmful()
+        && !record.measures_stale_reads_of(resource);
     let grades = match (lacks_reads, !record.measures_divergence()) {
         (true, true) => "stale reads and divergence",
         (true, false) => "stale reads",

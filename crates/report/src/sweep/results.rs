@@ -18,7 +18,7 @@ pub struct SweepResults<'a> {
     pub summary: Summary,
     pub parameters: Parameters,
     pub hypothetical: Hypothetical,
-    pub(super) caveats: Caveats<'a>,
+    pub(super) caveats: Caveats,
     pub(super) reproduce: String,
     comparison: &'a Comparison,
     axes: Vec<Axis>,

@@ -1,5 +1,6 @@
 //! Builds the display-only data that the comparison page embeds beside `summary.json`.
 
+use hadr_campaign::internal::Grade;
 use hadr_campaign::layout::{Layout, SiteSummary};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
 use hadr_campaign::summary::{CellSummary, Rpo, Step, Summary};
@@ -108,7 +109,7 @@ fn survival(cell: &CellSummary) -> Value {
 fn split_brain_shares(cell: &CellSummary) -> Value {
     let names = cell.services.iter().map(|service| Some(&*service.name)).chain([None]);
     let shares = names.filter_map(|name| {
-        let seen = worst_grade(cell, name).filter(|seen| 0 < seen.grade)?;
+        let seen = worst_grade(cell, name).filter(|seen| seen.grade != Grade::None)?;
         Some((name.unwrap_or_default().to_string(), compare_json::share(&seen.share)))
     });
     Value::Object(shares.collect())

@@ -8,6 +8,7 @@ mod summary;
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::internal::Grade;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_runner::record::{
     Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
@@ -332,8 +333,10 @@ fn phases(page: &mut String, service: &ServiceRecord, TextOptions { paint, detai
 
 fn split_brain(page: &mut String, record: &Record, TextOptions { paint, details }: TextOptions) {
     let title = paint.with(Ink::Strong, "split brain");
-    let (unaffected, split): (Vec<_>, Vec<_>) =
-        record.split_brain.iter().partition(|resource| resource.found.grade() == 0);
+    let (unaffected, split): (Vec<_>, Vec<_>) = record
+        .split_brain
+        .iter()
+        .partition(|resource| Grade::of(resource.found.grade()) == Grade::None);
     match (split.is_empty(), unaffected.is_empty()) {
         (true, true) => return,
         (true, false) => line(page, &format!("{title}  {}", paint.with(Ink::Good, "none"))),

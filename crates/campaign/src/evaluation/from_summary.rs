@@ -2,9 +2,9 @@
 
 use hadr_measure::quantile::Level;
 
-use super::cell::ServiceFigures;
-use super::{
-    Assessment, CellAssessment, CellStatus, DesignAssessment, DesignHeadline, Impact, Targets, tier,
+use crate::assessment::{
+    Assessment, CellAssessment, CellStatus, DesignAssessment, DesignHeadline, Impact,
+    ServiceFigures, Targets, tier,
 };
 use crate::recovery::{Figure, Seconds};
 use crate::severity::ratings;

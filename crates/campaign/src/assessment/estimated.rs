@@ -1,0 +1,148 @@
+//! The runs of one cell at one level, each with the RTO and RPO of its services.
+
+use std::collections::BTreeSet;
+
+use hadr_core::engine::time::SimDuration;
+use hadr_runner::Record;
+use hadr_runner::internal::evidence;
+
+use super::Samples;
+use super::impact::further_interruptions;
+use crate::case::Case;
+use crate::compare::counted_runs;
+use crate::recovery::basis::with_operator_phases;
+use crate::recovery::{
+    Estimate, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution,
+};
+
+/// A job takes so long that it could hide an outage of 40 s. Submissions need the same
+/// ResourceManager and are probed far more often, so they give the bound unless a worker failed.
+const COARSE_SERVICE: &str = "yarn-job";
+const FINE_SERVICE: &str = "yarn-submit";
+const WORKER_ROLE: &str = "nodemanager";
+
+#[derive(Clone)]
+struct Run<'a> {
+    record: &'a Record,
+    /// By service.
+    estimates: Vec<Estimate>,
+    /// The figure of each service, as it counts towards the worst of the run.
+    rtos: Vec<Figure>,
+}
+
+/// Holds only the runs that count, and none if the disaster never struck.
+#[derive(Clone)]
+pub(super) struct Estimated<'a>(Vec<Run<'a>>);
+
+impl<'a> Estimated<'a> {
+    /// `model` is that of `case`, or a variant with other assumptions.
+    pub(super) fn new(case: &'a Case, model: &RecoveryModel, is_full_recovery: bool) -> Self {
+        let records = case.runs.at_level(is_full_recovery);
+        let is_injected = !records.iter().all(Record::faults_were_ineffective);
+        let has_jobs =
+            records.iter().flat_map(|run| &run.services).any(|it| it.name == COARSE_SERVICE);
+        let are_workers_spared =
+            has_jobs && case.scenario.is_some() && !case.roles_hit().contains(WORKER_ROLE);
+
+        let runs = counted_runs(records).filter(|_| is_injected).map(|record| {
+            let estimates = model.estimates(record);
+            let fine = record.services.iter().find(|service| service.name == FINE_SERVICE);
+            let bound = fine.filter(|_| are_workers_spared).map(|it| resolution(&it.measure));
+            let rtos = estimates.iter().map(|Estimate { service, rto, .. }| match bound {
+                Some(bound) if service == COARSE_SERVICE && rto.kind == FigureKind::Below => {
+                    Figure { s: Some(Seconds(bound)), ..*rto }
+                }
+                Some(_) | None => *rto,
+            });
+            Run { record, rtos: rtos.collect(), estimates }
+        });
+        Estimated(runs.collect())
+    }
+
+    /// Reduces RTOs at the service level to the longest interruption.
+    pub(super) fn longest_only(mut self) -> Self {
+        for Run { record, estimates, rtos } in &mut self.0 {
+            for (Estimate { service, rto, .. }, counted) in estimates.iter_mut().zip(rtos) {
+                let level = evidence(record).services.get(service).filter(|it| !it.is_down());
+                let further = level.map(further_interruptions).unwrap_or_default();
+                for figure in [rto, counted] {
+                    figure.s = figure.s.map(|sum| Seconds(sum.0.saturating_sub(further.0)));
+                }
+            }
+        }
+        self
+    }
+
+    /// Of the worst service in each run.
+    pub(super) fn samples(&self) -> Samples {
+        let mut samples = Samples::default();
+        for Run { record, estimates, rtos } in &self.0 {
+            let counted =
+                estimates.iter().zip(rtos).map(|(own, &rto)| Estimate { rto, ..own.clone() });
+            samples.add(record, record.services.iter().zip(&Vec::from_iter(counted)));
+        }
+        samples
+    }
+
+    pub(super) fn samples_of(&self, name: &str) -> Samples {
+        let mut samples = Samples::default();
+        for Run { record, estimates, .. } in &self.0 {
+            let services = record.services.iter().zip(estimates);
+            samples.add(record, services.filter(|(service, _)| service.name == name));
+        }
+        samples
+    }
+
+    pub(super) fn records(&self) -> impl Iterator<Item = &'a Record> {
+        self.0.iter().map(|run| run.record)
+    }
+
+    pub(super) fn estimates(&self) -> impl Iterator<Item = &Estimate> {
+        self.0.iter().flat_map(|run| &run.estimates)
+    }
+
+    pub(super) fn service_names(&self) -> BTreeSet<&str> {
+        self.estimates().map(|estimate| estimate.service.as_str()).collect()
+    }
+
+    /// The last run and service that have `rto`.
+    fn with_rto(&self, rto: Figure) -> Option<(&Run<'a>, &Estimate)> {
+        self.0.iter().rev().find_map(|run| {
+            let index = run.rtos.iter().rposition(|own| *own == rto)?;
+            Some((run, &run.estimates[index]))
+        })
+    }
+
+    /// Empty if `rto` is unknown because a service served no request.
+    pub(super) fn slowest_service(&self, rto: Figure) -> String {
+        self.with_rto(rto).map(|(_, estimate)| estimate.service.clone()).unwrap_or_default()
+    }
+
+    pub(super) fn rto_phases(&self, rto: Figure) -> Vec<LabelledPhase> {
+        let found = self.with_rto(rto);
+        found.map(|(run, own)| with_operator_phases(own, &run.estimates)).unwrap_or_default()
+    }
+
+    /// Whether the service with `rto` recovered only once the last fault had ended, and then soon.
+    pub(super) fn lasts_whole_fault(&self, rto: Figure) -> bool {
+        let Some((run, estimate)) = self.with_rto(rto) else { return false };
+        let faults = run.record.faults.iter().filter(|fault| fault.kind != "admin");
+        let lengths = faults.filter_map(|fault| Some(fault.until?.max(fault.at?).since(fault.at?)));
+        let rto = rto.s.filter(|_| !estimate.rto_phases.is_empty());
+        let is_just_after =
+            |(fault, rto): (SimDuration, Seconds)| (fault..fault.scaled(5, 4)).contains(&rto.0);
+        lengths.max().zip(rto).is_some_and(is_just_after)
+    }
+
+    /// By run, the time in which any service is down.
+    pub(super) fn downtimes(&self) -> impl Iterator<Item = SimDuration> {
+        self.0.iter().map(|run| Estimate::downtime(&run.estimates, run.record))
+    }
+
+    /// The runs in which some data is lost for good, and all runs.
+    pub(super) fn permanent_runs(&self) -> (u64, u64) {
+        let is_permanent =
+            |run: &&Run<'_>| run.estimates.iter().any(|it| it.rpo == Figure::PERMANENT);
+        (self.0.iter().filter(is_permanent).count() as u64, self.0.len() as u64)
+    }
+}

@@ -1,0 +1,178 @@
+//! Turns the runs of one design under one disaster into figures.
+//!
+//! [`CellFigures::of`] is the only such function, so every command gives the same runs the same
+//! RTO, RPO and split brain. It reads the records and never edits them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_core::engine::time::SimDuration;
+use hadr_measure::quantile::Level;
+use hadr_runner::internal::evidence;
+use serde::Serialize;
+
+use super::estimated::Estimated;
+use super::{Headline, Impact, Sample, Samples, ServiceFigures, Targets, split_brain};
+use crate::case::Case;
+use crate::compare::counted_runs;
+use crate::grade::Grade;
+use crate::recovery::basis::is_repair;
+use crate::recovery::{Figure, LabelledPhase, RecoveryModel, Seconds, resolution};
+
+/// The results of one design under one disaster.
+#[derive(Clone)]
+pub struct CellFigures {
+    pub runs: usize,
+    /// At the level that the targets select. Verdicts come from these.
+    pub samples: Samples,
+    /// At the level and percentile of the targets.
+    pub headline: RecoveryTimes,
+    /// At the 95th percentile.
+    pub full_recovery: RecoveryTimes,
+    /// The longest interruption in each run.
+    pub service_rto: Sample,
+    /// The sum of a service's interruptions in each run.
+    pub service_downtime: Sample,
+    /// Of the worst service in the worst run.
+    pub rpo: Figure,
+    pub rpo_phases: Vec<LabelledPhase>,
+    /// Of the run at the percentile of the targets.
+    pub tail_rpo_phases: Vec<LabelledPhase>,
+    /// The services that are known to lose acknowledged writes in some run.
+    pub lossy_services: BTreeSet<String>,
+    pub split_brain: Grade,
+    /// The longest degradation of any service in any run.
+    pub degraded: SimDuration,
+    /// Whether in some run a service recovers only after a restart or a replacement of hardware.
+    pub needs_repair: bool,
+    pub services: BTreeMap<String, ServiceFigures>,
+    /// The service that has `rpo`.
+    pub(super) rpo_service: Option<String>,
+    /// The mean time in which any service lacks its full recovery.
+    pub(super) downtime: SimDuration,
+    /// The runs with permanent loss, and all runs that count.
+    pub(super) permanent_runs: (u64, u64),
+}
+
+/// The recovery times at one level and percentile.
+#[derive(Clone, Serialize)]
+pub struct RecoveryTimes {
+    /// Of the slowest service, in the run at the percentile.
+    pub rto: Figure,
+    pub rto_service: String,
+    pub rto_phases: Vec<LabelledPhase>,
+    pub rto_by_service: BTreeMap<String, Figure>,
+    /// The worst RTO among the services that recover without an operator.
+    pub unaided_rto: Option<Figure>,
+    /// Whether the RTO includes an assumed repair time, or the usual repair does not work.
+    pub needs_operator: bool,
+}
+
+fn has_computed_phase(phases: &[LabelledPhase]) -> bool {
+    phases.iter().any(|phase| phase.computed)
+}
+
+/// The figure at the 95th percentile, which the fields of the first release report.
+pub(super) fn p95(sample: &Sample) -> Figure {
+    sample.at_rank(Level::P95.rank(sample.runs().max(1)))
+}
+
+impl RecoveryTimes {
+    pub const UNKNOWN: RecoveryTimes = RecoveryTimes {
+        rto: Figure::UNKNOWN,
+        rto_service: String::new(),
+        rto_phases: Vec::new(),
+        rto_by_service: BTreeMap::new(),
+        unaided_rto: None,
+        needs_operator: false,
+    };
+
+    /// Whether a service is slower than in `other` by more than a fifth and two seconds. Smaller
+    /// differences are common between seeds.
+    pub fn is_slower_than(&self, other: &RecoveryTimes) -> bool {
+        let ms = |figure: Figure| figure.s.map_or(u64::MAX / 2, |rto| rto.0.as_millis());
+        let is_slower = |(own, other)| ms(other) + ms(other) / 5 + 2_000 < ms(own);
+        // A service that waits for a repair either way must not hide the others.
+        is_slower((self.rto, other.rto))
+            || self.needs_operator
+                && other.needs_operator
+                && self.unaided_rto.zip(other.unaided_rto).is_some_and(is_slower)
+    }
+
+    fn of(runs: &Estimated<'_>, model: &RecoveryModel, pick: impl Fn(&Sample) -> Figure) -> Self {
+        let rto = pick(&runs.samples().rto);
+        let rto_phases = runs.rto_phases(rto);
+        let own_rto = |name: &str| (name.to_owned(), pick(&runs.samples_of(name).rto));
+        let unaided = runs.estimates().filter(|one| !has_computed_phase(&one.rto_phases));
+        let is_beyond_repair = || runs.records().any(|record| model.has_failed_repair(record));
+        RecoveryTimes {
+            rto,
+            rto_service: runs.slowest_service(rto),
+            rto_by_service: runs.service_names().into_iter().map(own_rto).collect(),
+            unaided_rto: unaided.map(|one| one.rto).filter(|rto| rto.s.is_some()).max(),
+            needs_operator: has_computed_phase(&rto_phases)
+                || rto == Figure::UNKNOWN && is_beyond_repair(),
+            rto_phases,
+        }
+    }
+}
+
+impl CellFigures {
+    /// Without runs in which the disaster struck, every figure is unknown.
+    pub fn of(case: &Case, targets: &Targets) -> CellFigures {
+        let Case { model, runs, .. } = case;
+        let strict = Estimated::new(case, model, true);
+        let summed = Estimated::new(case, model, false);
+        let longest = summed.clone().longest_only();
+        let chosen = if targets.full_recovery { &strict } else { &summed };
+        let tail = |sample: &Sample| sample.tail(targets.confidence);
+
+        let service = |name: &str| {
+            let samples = chosen.samples_of(name);
+            let measured = strict.records().flat_map(|run| &run.services);
+            let own = measured.filter(|service| service.name == name);
+            let levels = strict.records().filter_map(|run| evidence(run).services.get(name));
+            let figures = ServiceFigures {
+                rto: p95(&strict.samples_of(name).rto),
+                rpo: samples.rpo.worst(),
+                resolution_s: own.map(|service| Seconds(resolution(&service.measure))).max(),
+                service_rto: Some(p95(&longest.samples_of(name).rto)),
+                service_downtime: Some(p95(&summed.samples_of(name).rto)),
+                headline: Some(Headline::of(&samples, targets.confidence)),
+                impact: Impact::of(levels),
+            };
+            (name.to_owned(), figures)
+        };
+
+        let samples = chosen.samples();
+        let rpo = samples.rpo.worst();
+        let with_rpo = |rpo| chosen.estimates().filter(|estimate| estimate.rpo == rpo).last();
+        let rpo_phases = |rpo| with_rpo(rpo).map(|it| it.rpo_phases.clone()).unwrap_or_default();
+        let lossy = chosen.estimates().filter(|estimate| is_loss(estimate.rpo));
+        let levels = counted_runs(runs.records()).flat_map(|run| evidence(run).services.values());
+        let degraded = levels.filter_map(|level| Some(level.degradation?.duration));
+        CellFigures {
+            runs: runs.count(),
+            headline: RecoveryTimes::of(chosen, model, tail),
+            full_recovery: RecoveryTimes::of(&strict, model, p95),
+            service_rto: longest.samples().rto,
+            service_downtime: summed.samples().rto,
+            rpo,
+            rpo_phases: rpo_phases(rpo),
+            tail_rpo_phases: rpo_phases(tail(&samples.rpo)),
+            rpo_service: with_rpo(rpo).map(|estimate| estimate.service.clone()),
+            lossy_services: lossy.map(|estimate| estimate.service.clone()).collect(),
+            split_brain: split_brain::worst(model, runs.records()),
+            degraded: degraded.max().unwrap_or_default(),
+            needs_repair: chosen.estimates().flat_map(|it| &it.rto_phases).any(is_repair),
+            services: strict.service_names().into_iter().map(service).collect(),
+            downtime: crate::downtime::mean(strict.downtimes()),
+            permanent_runs: strict.permanent_runs(),
+            samples,
+        }
+    }
+}
+
+/// Whether acknowledged writes are known to be lost.
+pub fn is_loss(rpo: Figure) -> bool {
+    rpo != Figure::UNKNOWN && !rpo.meets(Seconds::default())
+}

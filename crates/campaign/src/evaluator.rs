@@ -1,0 +1,196 @@
+//! Runs the batches of every command that compares, assesses or plans.
+//!
+//! A run comes from the checkpoint or the cache if it can. Runs of one seed share their warm-up.
+
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use hadr_core::model::Registry;
+use hadr_runner::run_cache::RunCache;
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::Scenario;
+
+use crate::case::Case;
+use crate::compare::{Comparison, Plan, compare};
+use crate::pool::{Panicked, Pool};
+use crate::shard::ShardIndex;
+
+/// Receives the name of a step, its finished runs and its total, on any thread.
+pub type Progress<'a> = dyn Fn(&str, usize, usize) + Sync + 'a;
+
+/// The means to run scenarios. None of them but the registry affects a result.
+#[derive(Clone)]
+pub struct Evaluator<'a> {
+    pub registry: Arc<Registry>,
+    pub cache: &'a RunCache,
+    /// The number of threads. Defaults to one per core.
+    pub jobs: Option<NonZeroUsize>,
+    pub progress: &'a Progress<'a>,
+    /// Once set, [`Self::compare`] starts no further run.
+    pub stop: &'a AtomicBool,
+}
+
+/// The finished runs of an interrupted campaign, by cell and seed.
+pub trait SavedRuns: Sync {
+    fn get(&self, cell: usize, seed: u64) -> Option<Record>;
+    fn put(&self, cell: usize, seed: u64, record: &Record);
+}
+
+/// Whether records have their timelines, which cost memory.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Timelines {
+    Discard,
+    /// Only the runs that have to be simulated have one.
+    KeepNew,
+    /// A stored run without a timeline is simulated again.
+    Require,
+}
+
+/// Scenarios that run together.
+#[derive(Clone, Copy)]
+pub struct Batch<'a> {
+    /// The name under which its progress is reported.
+    pub step: &'a str,
+    /// By cell; `None` if the disaster is not applicable.
+    pub scenarios: &'a [Option<Arc<Scenario>>],
+    pub timelines: Timelines,
+    pub saved: Option<&'a dyn SavedRuns>,
+}
+
+impl<'a> Batch<'a> {
+    pub const fn new(step: &'a str, scenarios: &'a [Option<Arc<Scenario>>]) -> Batch<'a> {
+        Batch { step, scenarios, timelines: Timelines::Discard, saved: None }
+    }
+}
+
+impl<'a> Evaluator<'a> {
+    /// An evaluator that reports no progress and cannot be stopped.
+    pub fn new(registry: &Registry, cache: &'a RunCache, jobs: Option<NonZeroUsize>) -> Self {
+        let registry = Arc::new(registry.clone());
+        Evaluator { registry, cache, jobs, progress: &|_, _, _| {}, stop: Pool::of(jobs).stop }
+    }
+
+    /// Why the models reject a design, if they do.
+    pub fn rejection(&self, design: &Scenario) -> Option<String> {
+        Session::open(Arc::new(design.clone()), self.registry.clone(), 0, Watch::default()).err()
+    }
+
+    /// Runs `count` tasks in parallel, and returns their results in order.
+    ///
+    /// # Errors
+    /// Returns the panic of the first task that has one.
+    pub fn each<T: Send>(
+        &self,
+        step: &str,
+        count: usize,
+        task: impl Fn(usize) -> T + Sync,
+    ) -> Result<Vec<T>, Panicked> {
+        let progress = |done| (self.progress)(step, done, count);
+        progress(0);
+        Pool { progress: &progress, ..Pool::of(self.jobs) }.run(count, task)
+    }
+
+    /// Runs one shard of a plan. After a stop, it returns the seeds that are complete.
+    ///
+    /// # Errors
+    /// Returns the panic of a run, with its cell and seed.
+    pub fn compare(
+        &self,
+        batch: Batch<'_>,
+        plan: Plan,
+        shard: ShardIndex,
+    ) -> Result<Comparison, (Panicked, usize, u64)> {
+        let cells = plan.cells.iter().filter(|cell| cell.scenario.is_ok()).count();
+        let seeds = usize::try_from(shard.size(plan.runs)).unwrap_or(usize::MAX);
+        let progress = |done| (self.progress)(batch.step, done, cells.saturating_mul(seeds));
+        progress(0);
+        let pool = Pool { jobs: self.jobs, progress: &progress, stop: self.stop };
+        self.with_runs(batch, |run| compare(plan, shard, &pool, run))
+    }
+
+    /// Runs each cell on its own seeds, and returns the records by cell, in the order of the seeds.
+    ///
+    /// # Errors
+    /// Returns the panic of a run.
+    pub fn run<S: IntoIterator<Item = u64>>(
+        &self,
+        batch: Batch<'_>,
+        seeds_of: impl Fn(usize) -> S,
+    ) -> Result<Vec<Vec<Record>>, Panicked> {
+        let cells = (0..batch.scenarios.len()).filter(|cell| batch.scenarios[*cell].is_some());
+        let tasks = cells.flat_map(|cell| seeds_of(cell).into_iter().map(move |seed| (seed, cell)));
+        let mut tasks = Vec::from_iter(tasks);
+        // A warm-up is kept only until the runs of the next seed begin.
+        tasks.sort_unstable();
+
+        let finished = self.with_runs(batch, |run| {
+            self.each(batch.step, tasks.len(), |task| {
+                let (seed, cell) = tasks[task];
+                run(cell, seed)
+            })
+        })?;
+        let mut records = vec![Vec::new(); batch.scenarios.len()];
+        for ((_, cell), record) in tasks.into_iter().zip(finished) {
+            records[cell].push(record);
+        }
+        Ok(records)
+    }
+
+    /// Simulates and verifies those of `seeds` that each case lacks.
+    ///
+    /// # Errors
+    /// Returns the panic of a run.
+    pub fn extend(
+        &self,
+        step: &str,
+        cases: &mut [Case],
+        seeds: Range<u64>,
+    ) -> Result<(), Panicked> {
+        let scenarios = Vec::from_iter(cases.iter().map(|case| case.scenario.clone()));
+        let missing = |cell: usize| seeds.clone().skip(cases[cell].runs.count());
+        let records = self.run(Batch::new(step, &scenarios), missing)?;
+        self.verify(step, cases.iter_mut().zip(records.iter().map(Vec::as_slice)))
+    }
+
+    /// Adds new runs to their cases. Those that ended too early are run again, and repairs are
+    /// tried on those that do not recover.
+    pub(crate) fn verify<'c>(
+        &self,
+        step: &str,
+        additions: impl Iterator<Item = (&'c mut Case, &'c [Record])>,
+    ) -> Result<(), Panicked> {
+        let additions = Vec::from_iter(additions);
+        let verified = self.each(step, additions.len(), |at| {
+            let (case, records) = &additions[at];
+            case.verify(records, &self.registry, self.cache)
+        })?;
+        for ((case, _), runs) in additions.into_iter().zip(verified) {
+            case.append(runs);
+        }
+        Ok(())
+    }
+
+    /// Calls `action` with the function that returns the run of a cell and a seed.
+    fn with_runs<T>(
+        &self,
+        Batch { scenarios, timelines, saved, .. }: Batch<'_>,
+        action: impl FnOnce(&(dyn Fn(usize, u64) -> Record + Sync)) -> T,
+    ) -> T {
+        let keeps_timelines = timelines != Timelines::Discard;
+        self.cache.with_campaign(scenarios, self.registry.clone(), keeps_timelines, |runs| {
+            action(&|cell, seed| {
+                let cached = || match timelines {
+                    Timelines::Discard | Timelines::KeepNew => runs.stored(cell, seed),
+                    Timelines::Require => runs.stored_with_timeline(cell, seed),
+                };
+                saved.and_then(|saved| saved.get(cell, seed)).or_else(cached).unwrap_or_else(|| {
+                    let record = runs.simulate(cell, seed);
+                    saved.inspect(|saved| saved.put(cell, seed, &record));
+                    record
+                })
+            })
+        })
+    }
+}

@@ -1,0 +1,149 @@
+//! Assembles the screen and the files of a finished comparison.
+
+use hadr_campaign::Evaluation;
+use hadr_campaign::layout::{Layout, ReplicationLink};
+use hadr_check::CheckReport;
+use hadr_runner::Record;
+use serde_json::Value;
+
+use super::page::{self, Language, Screened, Source};
+use super::runs_csv::{Labels, labelled_runs};
+use super::text::{self, Assessed};
+use super::{json, planes};
+use crate::caveats::Caveats;
+use crate::hypothetical::Hypothetical;
+use crate::run::text::TextOptions;
+use crate::{plots, pretty};
+
+/// A finished comparison.
+pub struct CompareResults {
+    pub evaluation: Evaluation,
+    pub caveats: Caveats,
+    /// The value of `--mode`.
+    pub mode: String,
+    /// By cell, the mode in which it ran.
+    pub modes: Vec<Option<String>>,
+    /// By cell, the command that reproduces a run, without the seed.
+    pub commands: Vec<String>,
+    pub reproduce: String,
+}
+
+/// What the page shows besides the results.
+pub struct PageInputs {
+    /// The site layout and the static check findings of each design.
+    pub designs: Vec<(Layout, CheckReport)>,
+    /// By design.
+    pub links: Vec<Vec<ReplicationLink>>,
+    /// Each name and description.
+    pub disasters: Vec<(String, String)>,
+    /// By cell, some runs with their timelines.
+    pub timelines: Vec<Vec<Record>>,
+    pub screened: Vec<Screened>,
+}
+
+/// The parts of the files that depend on where the runs came from.
+pub struct Provenance<'a> {
+    /// The content of `summary.json`.
+    pub document: &'a Value,
+    pub manifest: &'a Value,
+    /// The release that made the runs, if it is not this one.
+    pub release: Option<&'a str>,
+}
+
+impl CompareResults {
+    /// The content of `summary.json`.
+    pub fn json(&self) -> Value {
+        let document = json::of_evaluation(&self.evaluation);
+        self.caveats.add_to(json::with_modes(document, &self.mode, &self.modes))
+    }
+
+    /// Each path within the output folder, and its content.
+    pub fn files(
+        &self,
+        Provenance { document, manifest, release }: Provenance<'_>,
+        inputs: &PageInputs,
+        language: Language,
+    ) -> Vec<(String, String)> {
+        let Evaluation { comparison, summary, assessment, .. } = &self.evaluation;
+        let hypothetical = Hypothetical::of_assessment(assessment);
+        let delays = assessment.cells.iter().map(|cell| Some(cell.detection_delay_s?.0));
+        let labels = Labels {
+            release,
+            hypothetical: Some(&hypothetical),
+            modes: &self.modes,
+            commands: &self.commands,
+            parameters: None,
+            detection_delays: &Vec::from_iter(delays),
+        };
+        let source = Source {
+            manifest,
+            commands: &self.commands,
+            screened: &inputs.screened,
+            stories: &inputs.timelines,
+            designs: &inputs.designs,
+            disasters: &inputs.disasters,
+        };
+        let page = page::page_with(summary, &source, language, document.clone(), &inputs.links);
+
+        let mut files = vec![
+            ("summary.json".to_owned(), pretty(document)),
+            ("runs.csv".to_owned(), labelled_runs(comparison, &labels)),
+            ("manifest.json".to_owned(), pretty(manifest)),
+            ("report.html".to_owned(), page),
+        ];
+        for plot in plots::plots(&hypothetical.marked_summary(summary)) {
+            files.push((format!("plots/{}.svg", plot.name), hypothetical.label_plot(plot.svg)));
+        }
+        files
+    }
+
+    /// The paragraphs for the terminal. A gate against a baseline needs all tables.
+    pub fn screen(
+        &self,
+        inputs: &PageInputs,
+        options: TextOptions,
+        has_gate: bool,
+        folder: &str,
+    ) -> Vec<String> {
+        let Evaluation { comparison, summary, assessment, service_summary, .. } = &self.evaluation;
+        let may_abridge = !options.details && !has_gate;
+        let is_by_plane = may_abridge && !planes::rows(assessment).is_empty();
+        let is_brief = is_by_plane || may_abridge && self.has_brief_form();
+
+        let hypothetical = Hypothetical::of_assessment(assessment);
+        let headline = if assessment.targets.full_recovery { summary } else { service_summary };
+        let assessment = &hypothetical.marked_assessment(assessment);
+        let assessed = Assessed { assessment, headline: &hypothetical.marked_summary(headline) };
+        let marked = &hypothetical.marked_summary(summary);
+        let mut paragraphs = vec![if is_by_plane {
+            text::systems((marked, &inputs.designs), assessed, options, &self.reproduce)
+        } else if is_brief {
+            text::one_screen(marked, assessment, options, &self.reproduce)
+        } else {
+            let digest = comparison.digest_of_digests();
+            text::full((marked, &inputs.designs), Some(assessed), options, digest, &self.reproduce)
+        }];
+
+        paragraphs.extend(hypothetical.footnote(options.paint));
+        paragraphs.extend(match is_brief {
+            true => self.caveats.clone().brief_paragraphs(options.paint),
+            false => self.caveats.paragraphs(options.paint),
+        });
+        let more = if is_brief { "; all tables: --details" } else { "" };
+        paragraphs
+            .push(format!("report: {folder}/report.html (data: summary.json, runs.csv{more})"));
+        paragraphs
+    }
+
+    /// Whether the conclusions suffice: for a choice among DR designs, or without faults.
+    fn has_brief_form(&self) -> bool {
+        let Evaluation { summary, assessment, .. } = &self.evaluation;
+        let designs = &assessment.designs;
+        let are_dr_designs = 1 < designs.len()
+            && designs.iter().all(|design| !design.hypothetical)
+            && assessment.classes.iter().any(|class| class.is_site_level());
+        let is_uneventful = assessment.inject_command.is_some()
+            && summary.cells.iter().all(|cell| cell.passed == cell.runs());
+        assessment.targets.are_set() || are_dr_designs || is_uneventful
+    }
+}

@@ -1,0 +1,87 @@
+//! Collects what the comparison page shows besides the results: layouts, static check findings and
+//! sample timelines.
+
+use std::collections::BTreeSet;
+
+use hadr_campaign::Evaluation;
+use hadr_campaign::internal::{Batch, Timelines};
+use hadr_campaign::layout::{Layout, replication_links};
+use hadr_campaign::summary::{CellSummary, ExampleSeeds};
+use hadr_check::{CheckReport, Origin};
+use hadr_report::compare::results::PageInputs;
+use hadr_runner::Record;
+use hadr_scenario::{Document, Loaded, Vocabulary, load};
+
+use super::driver::Driver;
+use super::grid::Design;
+use crate::Error;
+use crate::files::Disk;
+use crate::load::design_overrides;
+
+impl Driver<'_> {
+    /// Leaves the screening empty.
+    pub(crate) fn page_inputs(&self, evaluation: &Evaluation) -> Result<PageInputs, Error> {
+        let vocabulary = Vocabulary::of(&self.replicator.evaluator.registry);
+        let designs = self.grid.designs.iter();
+        let checked = designs.clone().map(|design| {
+            Ok::<_, Error>((Layout::of(&design.scenario), check_design(design, &vocabulary)?))
+        });
+        let disasters = self.grid.disasters.iter();
+        Ok(PageInputs {
+            designs: checked.collect::<Result<_, _>>()?,
+            links: designs.map(|design| replication_links(&design.scenario)).collect(),
+            disasters: disasters.map(|one| (one.name.clone(), one.about.clone())).collect(),
+            timelines: self.timelines(evaluation)?,
+            screened: Vec::new(),
+        })
+    }
+
+    /// Runs whose timelines are neither in memory nor in the cache are simulated again.
+    fn timelines(&self, evaluation: &Evaluation) -> Result<Vec<Vec<Record>>, Error> {
+        let Evaluation { summary, comparison, .. } = evaluation;
+        // The runs of another release cannot be repeated.
+        if self.spec.is_from_other_release {
+            return Ok(vec![Vec::new(); summary.cells.len()]);
+        }
+        let shown = Vec::from_iter(summary.cells.iter().map(representative_seeds));
+        let known = |cell: usize| {
+            let own = comparison.records[cell].iter();
+            let shown = &shown[cell];
+            own.filter(move |run| shown.contains(&run.seed) && !run.timeline.is_empty())
+        };
+        let missing = |cell: usize| &shown[cell] - &known(cell).map(|run| run.seed).collect();
+
+        let batch = Batch::new("timelines", &self.grid.scenarios);
+        let batch = Batch { timelines: Timelines::Require, ..batch };
+        let repeated = self.replicator.evaluator.run(batch, missing);
+        let mut timelines =
+            repeated.map_err(|panicked| Error::from_panic(&panicked, self.spec.reproduce()))?;
+        for (cell, records) in timelines.iter_mut().enumerate() {
+            records.extend(known(cell).cloned());
+            records.sort_by_key(|run| run.seed);
+        }
+        Ok(timelines)
+    }
+}
+
+fn check_design(design: &Design, vocabulary: &Vocabulary) -> Result<CheckReport, Error> {
+    let loaded = load(&design.file, &design_overrides(&design.sets), &Disk, vocabulary)?;
+    let Loaded { document: Document::Scenario(scenario), said, .. } = &loaded else {
+        return Err(Error::InvalidInput(format!(
+            "{}: the file changed during the comparison; rerun the command",
+            design.file
+        )));
+    };
+    let design = hadr_check::Design { scenario, said, words: vocabulary, origin: Origin::Scenario };
+    Ok(hadr_systems::check(&design))
+}
+
+/// The seeds to show: the median, longest and data-loss runs of the worst service, and runs with
+/// split brain.
+fn representative_seeds(cell: &CellSummary) -> BTreeSet<u64> {
+    let Some(service) = cell.worst_service() else { return BTreeSet::new() };
+    let ExampleSeeds { p50, p95: _, max, lost } = service.shown_by;
+    let affected = cell.split_brain.iter().filter(|resource| resource.severity().is_some());
+    let split = affected.map(|resource| resource.shown_by);
+    [p50, max, lost].into_iter().chain(split).flatten().collect()
+}
