@@ -3,8 +3,9 @@
 //! Accepts env files, ConfigMaps and Compose files. Follows `envtoconf.py` in Apache's Hadoop and
 //! Ozone images.
 
-use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_scenario::syntax::diagnostic::{SourcePos, Sources, SpannedError, shortened};
 
+use super::kubernetes_secrets::defines_secret;
 use super::options::{Line, lines};
 use super::secrets::key_without_value;
 use super::xml::Property;
@@ -30,7 +31,9 @@ impl Environment {
         source: usize,
         text: &str,
     ) -> Result<(), SpannedError> {
-        let is_yaml = path.ends_with(".yaml") || path.ends_with(".yml");
+        // Only the YAML reader can leave out a Secret, whose lines would also pass as an env file.
+        let has_secret = defines_secret(text);
+        let is_yaml = has_secret || path.ends_with(".yaml") || path.ends_with(".yml");
         let all = if is_yaml { parse_yaml(source, text)? } else { parse_env_file(source, text)? };
         let (count, mut others) = (all.len(), Vec::new());
         for Line { key, value, place, .. } in all {
@@ -43,7 +46,10 @@ impl Environment {
             let property = Property::new(name, value, place);
             [&mut self.core_site, &mut self.hdfs_site, &mut self.hive_site][file].push(property);
         }
-        if others.len() == count {
+        if has_secret {
+            let note = "Secrets are not read; assuming those in this file change no setting";
+            self.notes.push((SourcePos { source, offset: 0 }, note.to_string()));
+        } else if others.len() == count {
             let message =
                 "no variable begins with HDFS-SITE.XML_, CORE-SITE.XML_ or HIVE-SITE.XML_";
             let hint = "a YAML file must end in .yaml or .yml, and only its first document is read";
@@ -58,6 +64,18 @@ impl Environment {
         self.notes.extend(others.first().map(|first| (*first, note)));
         Ok(())
     }
+}
+
+/// The line of each property that [`Environment::read`] takes from a file. Empty if it fails.
+pub(super) fn property_lines(path: &str, text: &str) -> Vec<usize> {
+    let mut environment = Environment::default();
+    if environment.read(path, 0, text).is_err() {
+        return Vec::new();
+    }
+    let mut sources = Sources::default();
+    sources.add(path, text);
+    let sites = [environment.core_site, environment.hdfs_site, environment.hive_site];
+    sites.iter().flatten().map(|property| sources.line_and_column(property.place).0).collect()
 }
 
 /// Returns the index in [`FILES`] and the property name. File, extension and name may be separated

@@ -44,6 +44,7 @@ mod keepalived_tracking;
 mod krb5;
 mod krb5_syntax;
 mod kubernetes;
+mod kubernetes_secrets;
 mod options;
 mod pasting;
 mod patroni;

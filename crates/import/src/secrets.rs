@@ -71,6 +71,24 @@ pub(crate) fn mentions_secret(text: &str) -> bool {
     KEYS.iter().chain(&["pass", "auth"]).any(|word| text.contains(word))
 }
 
+/// Whether a variable may hold a secret, and so must not be substituted into another value.
+pub(crate) fn is_secret_variable(name: &str) -> bool {
+    /// These count only as whole words: `KEYSTORE_TYPE` and `KEYCLOAK_HOST` are ordinary settings,
+    /// and a simulated setting with a withheld variable may be refused.
+    const WORDS: [&str; 10] =
+        ["key", "keys", "pw", "psk", "creds", "jaas", "jwt", "bearer", "sas", "dsn"];
+    /// The last words of variables that say where a secret is kept.
+    const LOCATIONS: [&str; 4] = ["file", "files", "path", "dir"];
+
+    let lower = name.to_lowercase();
+    let words = Vec::from_iter(lower.split(|c: char| !c.is_ascii_alphabetic()));
+    // `APIKEY` and `accessKeyId` have no separator before `key`.
+    let is_secret_word =
+        |word: &&str| WORDS.contains(word) || word.ends_with("key") || word.ends_with("keyid");
+    let is_location = words.last().is_some_and(|word| LOCATIONS.contains(word));
+    mentions_secret(name) || words.iter().any(is_secret_word) && !is_location
+}
+
 /// Ends a key whose last part may be a secret.
 pub(crate) const CUT: &str = "…";
 
@@ -190,6 +208,16 @@ mod tests {
         assert_eq!(sanitize_jdbc_url("jdbc:mysql://u:a==@passwd-db/h"), "jdbc:mysql://passwd-db/h");
         assert_eq!(sanitize_jdbc_url("jdbc:derby:;create=true"), "jdbc:derby:");
         assert_eq!(sanitize_jdbc_url("jdbc:oracle:thin:u/p@//db/h"), "jdbc:oracle:thin:@//db/h");
+    }
+
+    #[test]
+    fn keys_are_secret_variables() {
+        for name in ["API_KEY", "AWS_ACCESS_KEY_ID", "KEY2", "apiKey", "DB_PW", "DB_PASSWORD"] {
+            assert!(is_secret_variable(name), "{name}");
+        }
+        for name in ["KEYCLOAK_HOST", "KEYSTORE_TYPE", "SSH_KEY_FILE", "KAFKA_ID", "PRIVATE_IP"] {
+            assert!(!is_secret_variable(name), "{name}");
+        }
     }
 
     #[test]

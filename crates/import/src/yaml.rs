@@ -1,12 +1,14 @@
 //! Flattens YAML 1.2.2 or JSON into dotted keys with source positions.
 //!
-//! Only the first document is read. Aliases are rejected and tags ignored.
+//! Only the first document is read. Aliases are rejected and tags ignored. Kubernetes Secrets are
+//! left out, so that no reader can use or print their contents.
 
 use std::str::Chars;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
 
+use super::kubernetes_secrets::{SECRET_FIELDS, names_secret_kind};
 use super::options::Line;
 use super::secrets::{CUT, names_secret};
 
@@ -26,6 +28,23 @@ enum Level {
     /// The next value belongs to this key.
     Value(String),
     List,
+}
+
+/// What is known about an open mapping or list.
+struct Collection {
+    is_in_braces: bool,
+    /// The number of lines that were found before it.
+    first_line: usize,
+    /// A Secret's `kind` may follow its data, so its lines are removed when it ends.
+    is_secret: bool,
+}
+
+/// The key to which the next value belongs. Empty for an item of a list.
+fn current_key(levels: &[Level]) -> &str {
+    match levels.last() {
+        Some(Level::Value(key)) => key,
+        Some(Level::Key | Level::List) | None => "",
+    }
 }
 
 /// Converts the parser's increasing character indices to byte offsets.
@@ -88,7 +107,7 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
     }
     let mut cursor = Cursor { source, chars: text.chars(), index: 0, offset: 0 };
     let mut levels: Vec<Level> = Vec::new();
-    let mut in_braces = Vec::new(); // By level.
+    let mut collections: Vec<Collection> = Vec::new(); // By level.
     let mut found = Vec::new();
     for event in Parser::new_from_str(text) {
         let (event, span) = event.map_err(|error| {
@@ -110,12 +129,18 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
                         ..Line::new(key_path(&levels, false, at)?, "", at)
                     });
                 }
-                in_braces.push(text[at.offset..].starts_with('{'));
+                collections.push(Collection {
+                    is_in_braces: text[at.offset..].starts_with('{'),
+                    first_line: found.len(),
+                    is_secret: SECRET_FIELDS.contains(&current_key(&levels)),
+                });
                 levels.push(if is_mapping { Level::Key } else { Level::List });
             }
             Event::MappingEnd | Event::SequenceEnd => {
                 levels.pop();
-                in_braces.pop();
+                if let Some(secret) = collections.pop().filter(|ended| ended.is_secret) {
+                    found.truncate(secret.first_line);
+                }
                 end_value(&mut levels);
             }
             Event::Alias(_) => {
@@ -133,7 +158,10 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
                     let is_bare = !is_quoted
                         && (value.is_empty()
                             || value == "~" && !text[at.offset..].starts_with('~'))
-                        && in_braces.last() == Some(&true);
+                        && collections.last().is_some_and(|open| open.is_in_braces);
+                    if let Some(resource) = collections.last_mut() {
+                        resource.is_secret |= names_secret_kind(current_key(&levels), &value);
+                    }
                     let name = key_path(&levels, is_bare, at)?;
                     found.push(Line { is_quoted, ..Line::new(name, value, at) });
                     end_value(&mut levels);

@@ -88,8 +88,18 @@ pub(crate) struct Expansion {
     pub(crate) errors: Vec<Diagnostic>,
     /// The position and label of each service and resource that is not imported.
     left_out: Vec<(Place, String)>,
-    /// The position and label of each ConfigMap that no imported service uses, and its entries.
-    config_maps: Vec<(Place, String, Vec<String>)>,
+    config_maps: Vec<UnusedConfigMap>,
+    /// The notes that a resource is left out, if the reader of `--env-file` may still read it.
+    withdrawable_notes: Vec<(Place, String)>,
+}
+
+/// A ConfigMap that no imported service uses.
+struct UnusedConfigMap {
+    place: Place,
+    label: String,
+    /// The generated file of each entry.
+    paths: Vec<String>,
+    entry_lines: Vec<usize>,
 }
 
 impl Expansion {
@@ -97,11 +107,25 @@ impl Expansion {
         self.variable_files.contains(&loader::normalise(path))
     }
 
+    /// Records that these lines of a file are imported as plain variables, so that their
+    /// ConfigMaps are not reported as left out.
+    pub(crate) fn mark_as_read(&mut self, path: &str, lines: &[usize]) {
+        let lines = BTreeSet::from_iter(lines);
+        let is_read = |map: &mut UnusedConfigMap| {
+            *map.place.file == *path && map.entry_lines.iter().any(|line| lines.contains(line))
+        };
+        for map in self.config_maps.extract_if(.., is_read) {
+            let own = self.withdrawable_notes.iter().filter(|(place, _)| *place == map.place);
+            own.for_each(|(_, withdrawn)| self.notes.retain(|note| note != withdrawn));
+        }
+    }
+
     /// The services and resources that are left out, given the generated files that are imported.
     pub(crate) fn unassessed(&self, is_imported: impl Fn(&str) -> bool) -> Vec<UnassessedService> {
-        let unused = self.config_maps.iter().filter(|map| !map.2.iter().any(|it| is_imported(it)));
+        let unused =
+            self.config_maps.iter().filter(|map| !map.paths.iter().any(|it| is_imported(it)));
         let all = self.left_out.iter().map(|(place, label)| (place, label));
-        let all = all.chain(unused.map(|(place, label, _)| (place, label)));
+        let all = all.chain(unused.map(|map| (&map.place, &map.label)));
         all.map(|(place, label)| unassessed::service(label, &place.file, Some(place.line)))
             .collect()
     }

@@ -13,6 +13,7 @@ use super::spelling::{Form, Target};
 use super::{Expansion, GeneratedFile};
 use crate::ARCHIVE_SEPARATOR;
 use crate::display::name_list;
+use crate::flags::ENV_FILE;
 use crate::flags::{REGIONSERVERS, WORKERS, YARN_SITE};
 use crate::inputs::FileFlag;
 use crate::secrets::{key_without_value, mentions_secret};
@@ -75,6 +76,9 @@ impl<'a> Output<'a> {
         let note =
             format!("left out {label}, because {path} is used; pass this file alone to read it");
         self.note(place, &note);
+        if flags.contains(&ENV_FILE) {
+            self.expansion.withdrawable_notes.push((place.clone(), place.note(&note)));
+        }
         true
     }
 

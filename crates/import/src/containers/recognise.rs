@@ -6,6 +6,7 @@ use super::document::{self, Node};
 use super::images::hadoop_variables::setting_of;
 use super::origins::Place;
 use crate::display::file_name;
+use crate::kubernetes_secrets::defines_secret;
 use crate::{templates, text};
 
 /// A file without any of these kinds describes no daemon that is read from containers.
@@ -51,6 +52,9 @@ pub(crate) fn kind_of(path: &str, text: &str) -> Option<Kind> {
     };
     if has(&["apiVersion"]) && fields().any(|(key, value)| key == "kind" && is_read(value)) {
         Some(Kind::Manifests)
+    } else if !has_services && defines_secret(text) {
+        // An entry of a Secret may be a whole env file or Compose file.
+        None
     } else if has_services && is_named || (has_services || is_named) && has(&["image", "build"]) {
         Some(Kind::Compose)
     } else {

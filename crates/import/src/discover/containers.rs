@@ -10,7 +10,7 @@ use super::select::Candidate;
 use super::{Discovery, Found};
 use crate::containers::{self, ContainerFile, Expansion};
 use crate::display::name_list;
-use crate::environment::Environment;
+use crate::environment::property_lines;
 use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE};
 use crate::inputs::FileFlag;
 use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
@@ -123,6 +123,9 @@ impl Discovery {
         {
             self.skip(&file.path, "the containers' settings are used instead");
         }
+        for file in candidates.iter().filter(|file| file.flag == ENV_FILE) {
+            expansion.mark_as_read(&file.path, &property_lines(&file.path, &file.text));
+        }
         let entries = self.add_generated(&mut expansion, &flags, candidates)?;
         let is_empty = flags.is_empty() && entries.is_empty();
         if let Some(error) = expansion.errors.first().filter(|_| is_empty) {
@@ -182,9 +185,9 @@ impl Discovery {
     }
 }
 
-/// Whether the reader of `--env-file` accepts a file.
+/// Whether the reader of `--env-file` finds settings in a file.
 fn has_plain_variables(file: &Candidate) -> bool {
-    file.flag == ENV_FILE && Environment::default().read(&file.path, 0, &file.text).is_ok()
+    file.flag == ENV_FILE && !property_lines(&file.path, &file.text).is_empty()
 }
 
 fn standard_name(flag: FileFlag) -> Option<&'static str> {

@@ -9,6 +9,7 @@ use hadr_scenario::syntax::diagnostic::SourcePos;
 
 use crate::cluster::RPC;
 use crate::display::file_name;
+use crate::environment::property_lines;
 use crate::flags::{
     BACKUP_MASTERS, CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_RBF_SITE,
     HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF,
@@ -17,6 +18,8 @@ use crate::flags::{
 use crate::inputs::FileFlag;
 use crate::krb5::KRB5_CONF;
 use crate::krb5_syntax::{is_configured, is_krb5_conf};
+use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
+use crate::kubernetes_secrets::{self, defines_secret};
 use crate::xml::{self, Property};
 use crate::{
     conf_page, elasticsearch, exports, haproxy, host_files, impala_defaults, json, signatures,
@@ -116,6 +119,20 @@ pub fn is_scenario(path: &str, bytes: &[u8]) -> bool {
 
 /// The file's kind, or the reason to skip it. `is_given` means that the user named this file.
 pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &'static str> {
+    let kind = apparent_kind(path, text, is_given);
+    if !defines_secret(text) {
+        return kind;
+    }
+    // A Secret may hold a file of any kind. Only these readers can take the resources beside it
+    // and leave it out.
+    match kind {
+        Ok(ETCD_CONF | KUBE_FLAGS) => kind,
+        Ok(ENV_FILE) if !property_lines(path, text).is_empty() => kind,
+        _ => Err(kubernetes_secrets::NOT_READ),
+    }
+}
+
+fn apparent_kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &'static str> {
     let is_idle = |flag| match flag {
         HIVE_SITE | YARN_SITE | HBASE_SITE => {
             xml::parse(0, text).is_ok_and(|steps| steps.is_empty())

@@ -103,7 +103,7 @@ pub(super) fn substitute(value: &str, variables: &BTreeMap<String, String>) -> S
         let (name, rest) =
             part.strip_prefix('{').and_then(|it| it.split_once('}')).unwrap_or(part.split_at(end));
         let is_usable = |text: &&String| {
-            result.len() + text.len() <= BYTES_MAX && !crate::secrets::mentions_secret(name)
+            result.len() + text.len() <= BYTES_MAX && !crate::secrets::is_secret_variable(name)
         };
         match variables.get(name).filter(is_usable) {
             Some(text) => result.extend([text, rest]),

@@ -10,7 +10,7 @@ use crate::containers::loader::{Loader, Text};
 use crate::containers::origins::Place;
 use crate::containers::service::Value;
 use crate::containers::settings::check_count;
-use crate::secrets::mentions_secret;
+use crate::secrets::is_secret_variable;
 
 const NESTING_MAX: usize = 16;
 
@@ -94,7 +94,7 @@ impl Interpolator<'_> {
             // Hadoop's own variables, such as `${hadoop.tmp.dir}`.
             (Some((".", _)), _) => value.text += &format!("${{{name}{modifier}}}"),
             // A secret could otherwise reach a setting that is shown.
-            _ if mentions_secret(name) => {
+            _ if is_secret_variable(name) => {
                 value.text += "${secret}";
                 value.is_unresolved = true;
             }

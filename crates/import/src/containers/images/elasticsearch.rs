@@ -10,7 +10,7 @@ use crate::containers::service::{POD_NAME, Service, Value, assignment};
 use crate::containers::settings::{Format, Settings, check_count};
 use crate::containers::spelling::Form;
 use crate::elasticsearch::NODE_FILE;
-use crate::secrets::mentions_secret;
+use crate::secrets::is_secret_variable;
 use crate::yaml;
 
 const FILES: [&str; 2] = ["elasticsearch.yml", "opensearch.yml"];
@@ -65,7 +65,7 @@ fn substitute(value: &mut Value, service: &Service, output: &Output<'_>) -> Resu
         && let Some((inside, after)) = after.split_once('}')
     {
         let name = inside.split(':').next().unwrap_or_default();
-        let known = service.variable(name).filter(|_| !mentions_secret(name));
+        let known = service.variable(name).filter(|_| !is_secret_variable(name));
         value.is_unresolved |= known.is_some_and(|known| known.is_unresolved);
         let known = known.map(|it| it.text.as_str()).or((name == "HOSTNAME").then_some(POD_NAME));
         output.loader.charge(known.map_or(0, str::len), &value.place)?;

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
-use super::Expansion;
 use super::document::Node;
 use super::loader::{Loader, Text};
 use super::output::{Output, generated_path};
 use super::service::{Platform, Service, Value, plain_name};
 use super::settings::check_count;
 use super::spelling::{Form, Target};
+use super::{Expansion, UnusedConfigMap};
 
 const WORKLOADS: [&str; 3] = ["StatefulSet", "Deployment", "DaemonSet"];
 /// Resources that run nothing. Only their kinds are listed when they are left out.
@@ -150,7 +150,13 @@ impl<'a> Resources<'a> {
                 }
             }
             if !is_used {
-                output.expansion.config_maps.push((place.clone(), map.label(), paths));
+                let entries = map.node.entries_at(&["data"]);
+                output.expansion.config_maps.push(UnusedConfigMap {
+                    place: place.clone(),
+                    label: map.label(),
+                    paths,
+                    entry_lines: entries.map(|(_, node)| node.place.line).collect(),
+                });
             }
         }
         Ok(())

@@ -14,7 +14,7 @@ use crate::containers::service::{
 };
 use crate::containers::settings::check_count;
 use crate::display::file_name;
-use crate::secrets::mentions_secret;
+use crate::secrets::is_secret_variable;
 
 struct Pod<'a> {
     workload: &'a Resource<'a>,
@@ -114,7 +114,7 @@ impl Pod<'_> {
         while let Some((before, rest)) = text.split_once("$(") {
             let Some((name, rest)) = rest.split_once(')') else { break };
             value.text += before;
-            match service.variables.get(name).filter(|_| !mentions_secret(name)) {
+            match service.variables.get(name).filter(|_| !is_secret_variable(name)) {
                 Some(known) => {
                     self.loader.charge(known.text.len(), &node.place)?;
                     value.text += &known.text;

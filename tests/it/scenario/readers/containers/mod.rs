@@ -5,6 +5,7 @@ mod images;
 mod manifests;
 mod properties;
 mod redundancy;
+mod secrets;
 mod strimzi;
 
 use hadr_import::internal::{Operation, coverage, spell};
