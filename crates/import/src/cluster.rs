@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
 use super::coverage::Guesses;
+use super::datanodes::{DATANODE, DATANODES_MAX};
 use super::hosts::{HostTable, NAMES_MAX};
 use super::resources::{ResolvedProperty, Resources};
 use super::secrets::redact;
@@ -106,6 +107,25 @@ impl Cluster {
 
     pub(super) fn count(&self, role: &str) -> usize {
         self.hosts_of(role).count()
+    }
+
+    /// A note for each role with more servers than the limit. A list in one setting is refused at
+    /// that length, but separate files or containers are not: a release accepted them.
+    pub(super) fn oversized_roles(&self) -> Vec<String> {
+        let mut counts = BTreeMap::<&str, usize>::new();
+        for process in self.hosts.iter().flat_map(|(_, processes)| processes) {
+            *counts.entry(process.role).or_default() += 1;
+        }
+        let notes = counts.into_iter().filter_map(|(role, count)| {
+            let limit = if role == DATANODE { DATANODES_MAX } else { NAMES_MAX };
+            (limit < count).then(|| {
+                format!(
+                    "{count} servers have the role {role}, but hadr supports {limit}; a simulation \
+                     may need hours and many gigabytes, so pass the files of fewer servers"
+                )
+            })
+        });
+        notes.collect()
     }
 
     /// The ZKFCs that list only part of the ensemble, by generated process name.

@@ -175,7 +175,8 @@ fn run(
     coverage::add_guesses(&mut draft.cluster, &inputs.containers.unseen);
     coverage::add_uninstalled(&mut draft);
     let paths = draft.paths();
-    let (unassessed, notes) = unassessed::collect(&draft);
+    let (unassessed, mut notes) = unassessed::collect(&draft);
+    notes.extend(draft.cluster.oversized_roles());
     let coverage = Coverage {
         unassessed,
         assumed: coverage::assumed_servers(&draft.cluster),

@@ -160,3 +160,18 @@ fn archives_and_racks_work_with_any_name_of_a_container() {
     assert_eq!(checked.location("kafka/no-spare-replica"), line);
     assert!(!checked.toml().contains("no rack for"), "{}", checked.toml());
 }
+
+#[test]
+fn more_brokers_than_the_limit_get_a_note() {
+    let brokers = |name: &str| {
+        format!(
+            "  {name}:\n    image: confluentinc/cp-kafka\n    scale: 513\n    environment:\n      \
+             - KAFKA_ZOOKEEPER_CONNECT=zk:2181\n"
+        )
+    };
+    let text = format!("services:\n{}{}  zk:\n    image: zookeeper\n", brokers("a"), brokers("b"));
+    let files = Files::of(&[("compose.yml", &text)]);
+    let import = import_paths(IMPORTERS, &[".".into()], &Inputs::default(), &files, &VOCABULARY);
+    let note = "1026 servers have the role kafka-broker, but hadr supports 1024";
+    assert_contains(&import.unwrap().imported.toml, note);
+}
