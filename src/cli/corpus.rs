@@ -10,12 +10,12 @@ use hadr_campaign::expect::unmet_expectations;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_faults::{Fault, Kind, Trigger};
-use hadr_oracle::PROPERTIES;
 use hadr_report::ci::TestResult;
 use hadr_report::command_line::replay_command;
 use hadr_report::hypothetical::label_result;
 use hadr_report::run::json::hex;
 use hadr_report::versions::model_versions;
+use hadr_runner::internal::is_known_property;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
 use hadr_scenario::syntax::diagnostic::Sources;
@@ -193,7 +193,7 @@ fn include_only_files(files: &[PathBuf]) -> BTreeSet<PathBuf> {
 fn read(file: &str, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     let scenario = read_scenario(file, &[], vocabulary)?;
     let Some(Finding { property, .. }) = &scenario.finding else { return Ok(scenario) };
-    if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
+    if !is_known_property(property) {
         let line = super::locations::of_finding(file);
         return Err(Failure::BadInput(format!(
             "{file}:{line}: unknown property \"{property}\"; see `hadr list properties`"

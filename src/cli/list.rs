@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::{Args, Command, CommandFactory, ValueEnum};
 use hadr_core::model::Registry;
-use hadr_oracle::PROPERTIES;
 use hadr_report::check::text::label;
 use hadr_report::command_line::program;
 use hadr_report::format::columns;
 use hadr_report::pretty;
+use hadr_runner::internal::properties;
 use hadr_scenario::aliases::{ALIASES, standard_name};
 use hadr_scenario::assumptions::cities::round_trips;
 use hadr_scenario::assumptions::hazards::HAZARDS;
@@ -223,7 +223,7 @@ impl Topic {
                 Table::new(DESCRIBED, own.chain(neutral))
             }
             Topic::Commands => described!(registry.commands()),
-            Topic::Properties => described!(PROPERTIES.iter()),
+            Topic::Properties => described!(properties()),
             Topic::Bugs => described!(registry.bugs()),
             Topic::Faults => Table::new(DESCRIBED, FAULTS.iter().map(|&(name, text)| [name, text])),
             Topic::FaultFamilies => Table::new(DESCRIBED, fault_coverage::families()),

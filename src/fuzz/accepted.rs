@@ -5,8 +5,7 @@ use std::path::Path;
 
 use hadr_campaign::fuzz::cause::Cause;
 use hadr_campaign::internal::{Accepted, Share};
-use hadr_oracle::PROPERTIES;
-use hadr_runner::internal::Mechanism;
+use hadr_runner::internal::{Mechanism, is_known_property};
 use hadr_scenario::FileReader;
 use hadr_systems::known_bugs;
 use serde::Deserialize;
@@ -76,8 +75,9 @@ fn parse(file: &str, text: &str, scenario: &str) -> Result<Vec<Accepted>, Error>
         Error::InvalidInput(format!("{file}:{}: {message}", line(offset)))
     };
     let document: Document = toml::from_str(text).map_err(|error| {
+        let offset = error.span().map_or(0, |span| span.start);
         let hint = "write [[accepted]] entries as `hadr fuzz` prints them";
-        bad(error.span().map_or(0, |span| span.start), &format!("{}; {hint}", error.message()))
+        bad(offset, &format!("{}; {hint}", error.message()))
     })?;
     let mut all = Vec::new();
     for entry in document.accepted {
@@ -130,10 +130,7 @@ impl Entry {
 
         let property = &cause.property;
         let is_any = property == Cause::ANY_PROPERTY && (self.upstream_bug || is_named);
-        if !is_any
-            && !property.starts_with("model/")
-            && PROPERTIES.iter().all(|it| it.name != property)
-        {
+        if !is_any && !is_known_property(property) {
             return Err((at, format!("unknown property {property:?}; see `hadr list properties`")));
         }
         if self.reason.get_ref().trim().is_empty() {

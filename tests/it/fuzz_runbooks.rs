@@ -149,6 +149,25 @@ fn careless_runbooks_fail() {
 }
 
 #[test]
+fn divergence_can_be_listed_replayed_and_accepted() {
+    let folder = Folder::new();
+    for property in ["site/no-divergence", "audit/existing-data-survives"] {
+        folder.expect("list properties", 0, property);
+    }
+    let fuzz = "fuzz builtin/fuzz/site-failover-careless.toml --runs 4 --keep-going --out out";
+    folder.expect(fuzz, 1, "site/no-divergence");
+    folder.expect("replay out", 1, "site/no-divergence");
+
+    let entry =
+        "[[accepted]]\nproperty = 'audit/existing-data-survives'\nsymptom = 'a'\nreason = 'a'";
+    folder.file("a.toml", entry);
+    folder.run(&format!("{fuzz} --accepted a.toml --accept known"));
+    assert!(folder.read("a.toml").contains("site/no-divergence"));
+    // Nearly every run of this design diverges, which leaves the campaign inconclusive.
+    folder.expect(&format!("{fuzz} --accepted a.toml"), 3, "no new violations found");
+}
+
+#[test]
 fn campaign_needs_faults_that_start_the_runbook() {
     let (_, errors, status) = fuzz("site-failover", 16, &["--set=runbook.fuzz=failback"]);
     assert!(status == 2 && errors.contains("start no failback"), "{errors}");

@@ -4,9 +4,9 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::Position;
 use hadr_measure::evidence::Evidence;
 
-pub use crate::runbook::Replication;
 use crate::runbook::RunbookChecker;
 pub use crate::runbook::steps::{Action as RunbookAction, RunbookStep, StepLog, StepSpan};
+pub use crate::runbook::{DIVERGENCE, Replication};
 use crate::sometimes::Reached;
 use crate::{Oracle, Violation};
 

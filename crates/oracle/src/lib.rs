@@ -51,7 +51,8 @@ pub struct Property {
     pub source: &'static str,
 }
 
-/// All properties. Violations of a model's own invariants are reported as `model/<name>`.
+/// The properties that every run's history is checked against. `hadr list properties` also has
+/// those of disks and runbooks. A model's own invariants are reported as `model/<name>`.
 pub const PROPERTIES: [Property; 28] = [
     log::applied_survives::PROPERTY,
     log::committed_survives::PROPERTY,
@@ -275,7 +276,7 @@ impl Oracle {
         if let Some(runbook) = &mut self.findings.runbook
             && let Some(evidence) = runbook.observe(entry, decoded, &self.findings.names)
         {
-            self.findings.report(entry.at, runbook::DIVERGENCE, evidence);
+            self.findings.report(entry.at, runbook::DIVERGENCE.name, evidence);
         }
     }
 

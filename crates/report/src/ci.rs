@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use hadr_oracle::PROPERTIES;
+use hadr_runner::internal::properties;
 use serde_json::{Value, json};
 
 use super::format::markdown;
@@ -121,7 +121,7 @@ pub fn sarif(all: &[TestResult]) -> Value {
 
 /// Describes a rule with the fields that GitHub code scanning requires.
 fn sarif_rule(id: &str) -> Value {
-    let description = match (PROPERTIES.iter().find(|known| known.name == id), id.split_once('/')) {
+    let description = match (properties().find(|known| known.name == id), id.split_once('/')) {
         (Some(property), _) => format!("This property must hold: {}", property.meaning),
         (None, Some(("baseline", measure))) => {
             format!("The design must be no worse than the baseline in {measure}")

@@ -3,9 +3,11 @@
 use hadr_core::history::EventName;
 use hadr_core::model::{Names, Registry};
 use hadr_measure::evidence::{Evidence, NamedEvent};
-use hadr_oracle::internal::StepSpan;
+use hadr_oracle::internal::{DIVERGENCE, StepSpan};
+use hadr_oracle::{PROPERTIES, Property};
 
 use crate::coverage::Coverage;
+use crate::destroyed::DestroyedData;
 pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::Record;
 use crate::search::CheckedRun;
@@ -14,6 +16,23 @@ use crate::session::Session;
 
 /// The property of a run that panics or is aborted, or whose external program fails.
 pub const COMPLETION: &str = "model/runs-to-its-end";
+
+const EXISTING_DATA: Property = Property {
+    name: DestroyedData::PROPERTY,
+    meaning: "a copy of the data that existed before the run is left on some disk",
+    source: "the audit of the disks; docs/concepts.md",
+};
+
+/// Every property that a run can violate, apart from the models' own invariants. The released
+/// [`PROPERTIES`] is an array, which cannot grow.
+pub fn properties() -> impl Iterator<Item = Property> {
+    PROPERTIES.into_iter().chain([EXISTING_DATA, DIVERGENCE])
+}
+
+/// Whether a finding may name this property. No list has the invariants of all models.
+pub fn is_known_property(name: &str) -> bool {
+    name.starts_with("model/") || properties().any(|property| property.name == name)
+}
 
 /// An injected "bug" with this prefix fixes the known upstream bug of that name.
 pub const FIX: &str = "fix:";

@@ -19,9 +19,13 @@ use hadr_core::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, Ro
 pub use self::recovery_points::Replication;
 use self::recovery_points::{Commit, RecoveryPoints, Write};
 use self::steps::{Action, RUNBOOK_ENDED, RunbookStep, StepLog, StepSpan};
-use crate::{Evidence, Gap, Names};
+use crate::{Evidence, Gap, Names, Property};
 
-pub(crate) const DIVERGENCE: &str = "site/no-divergence";
+pub const DIVERGENCE: Property = Property {
+    name: "site/no-divergence",
+    meaning: "a site acknowledges no write that was sent after the applications left it",
+    source: "split brain between sites; docs/reference/runbooks.md",
+};
 
 /// A write that has been invoked.
 #[derive(Clone, Copy, Debug)]

@@ -174,7 +174,7 @@ fn only_the_id_of_a_lost_commit_may_be_issued_again() {
 
 #[test]
 fn catches_divergence_and_ignores_a_late_acknowledgement() {
-    assert_eq!(History::new().switch_to(REMOTE).file(1, MAIN).violated(), [DIVERGENCE]);
+    assert_eq!(History::new().switch_to(REMOTE).file(1, MAIN).violated(), [DIVERGENCE.name]);
     let late = History::new().invoke(FILES, 1).switch_to(REMOTE).acknowledge_file(1, MAIN);
     assert_eq!(late.switch_to(MAIN).file(2, MAIN).violated(), [""; 0]);
 }
