@@ -175,7 +175,9 @@ pub fn run(registry: Registry) -> ExitCode {
         false => "in hadr, not in the scenario; please report it",
     };
     let registry = programs::register(&matches, registry);
-    match catch_panic(quoted(&argv), || dispatch(cli.command, registry?)) {
+    let outcome = catch_panic(quoted(&argv), || dispatch(cli.command, registry?));
+    hadr_runner::internal::stop_programs();
+    match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
         Err(Failure::BadInput(message)) => {

@@ -1,5 +1,9 @@
 //! Tests the role `external` through the command line.
 
+use std::fs::File;
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+
 use serde_json::{Value, json};
 
 use crate::cli::{Folder, hadr};
@@ -150,6 +154,7 @@ fn failures_of_the_program_are_reported_with_its_errors() {
     for (script, cause) in [
         ("read a; echo Traceback: line 7 >&2", "exited without responding"),
         ("read a; echo Traceback: line 7 >&2", "\n    Traceback: line 7\n"),
+        ("read a; sleep 20 & exit 3", "exited without responding (exit status: 3)"),
         (r#"read a; echo '[{"zk":{"id":1,"request":"sync"}}]'; read a"#, "use `zk-connect` first"),
         (r#"read a; echo '[{"write":{"id":1}}]'; read a"#, "record `claimed` before writing"),
         (r#"while read a; do echo '[{"arm":{"timer":"t","ms":0}}]'; done"#, "busy loop"),
@@ -163,6 +168,51 @@ fn failures_of_the_program_are_reported_with_its_errors() {
             format!("fuzz {DESIGN} --runs 16 --out out --program 'controller=sh program.sh'");
         folder.expect(&fuzz, 2, cause);
     }
+}
+
+/// Writes to the pipe `alive` when it starts, and again if nothing has killed it after 20 s.
+const LINGER: &str = "(echo started; sleep 20; echo survived) > alive";
+
+/// Starts `hadr run` with a shell script as its program. Calls `end` once [`LINGER`] has started,
+/// and returns whether any process outlived hadr.
+fn program_outlives_hadr(script: &str, end: impl Fn(u32)) -> bool {
+    let folder = Folder::new();
+    folder.file("program.sh", script);
+    let pipe = folder.path("alive");
+    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    // Holding the pipe open keeps it from ending between two programs.
+    let writer = File::options().read(true).write(true).open(&pipe).unwrap();
+    let mut lines = BufReader::new(File::open(&pipe).unwrap()).lines().map(Result::unwrap);
+
+    let mut command = Command::new(env!("CARGO_BIN_EXE_hadr"));
+    command.args(["run", DESIGN, "--program", "controller=sh program.sh"]);
+    command.current_dir(folder.path("")).env("HADR_CACHE_SIZE", "0").stdout(Stdio::null());
+    let mut running = command.spawn().unwrap();
+    assert_eq!(lines.next().as_deref(), Some("started"));
+    end(running.id());
+    running.wait().unwrap();
+    drop(writer);
+    lines.any(|line| line == "survived")
+}
+
+#[test]
+fn hanging_program_ends_with_hadr() {
+    // A shell that runs the tests in the background makes them ignore SIGINT.
+    for signal in ["TERM", "KILL"] {
+        let send = |id| {
+            let kill = format!("kill -s {signal} {id}");
+            assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+        };
+        assert!(!program_outlives_hadr(LINGER, send), "{signal}");
+    }
+}
+
+#[test]
+fn reusable_program_and_its_children_end_with_hadr() {
+    let answers =
+        r#"while read a; do case $a in *started*) echo '["reusable"]';; *) echo '[]';; esac; done"#;
+    // The pause lets the child report its start before the run ends.
+    assert!(!program_outlives_hadr(&format!("{LINGER} &\nsleep 0.3\n{answers}"), |_| {}));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::process::{self, ChildStdin, Command, Stdio};
+use std::process::{self, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -10,6 +10,8 @@ use crate::Errors;
 
 /// Wall-clock limit for each response.
 const RESPONSE_TIMEOUT_MS: u64 = 30_000;
+/// How often a wait for a response checks whether the program has exited.
+const EXIT_POLL_MS: u64 = 100;
 /// Wall-clock time in which a failed program may finish its traceback.
 const TRACEBACK_TIMEOUT_MS: u64 = 2_000;
 const RESPONSE_BYTES_MAX: u64 = 16 << 20;
@@ -20,6 +22,15 @@ const RESET: &str = "{\"input\":\"reset\"}\n";
 
 /// Programs that have been asked to reset, with their response still unread.
 static IDLE: Mutex<VecDeque<Child>> = Mutex::new(VecDeque::new());
+
+/// Kills every external program, and returns when the idle ones have ended. Call it when no run is
+/// in progress. Without it, they are killed just after this process ends.
+pub fn stop_programs() {
+    let idle = std::mem::take(&mut *IDLE.lock().unwrap_or_else(PoisonError::into_inner));
+    drop(idle);
+    #[cfg(unix)]
+    crate::watchdog::finish();
+}
 
 pub(crate) struct Child {
     command: Arc<[String]>,
@@ -104,7 +115,7 @@ impl Child {
         let (name, arguments) = command.split_first().ok_or("no program was specified")?;
         let mut builder = Command::new(name);
         // Use a separate process group so that runs in progress can finish after Ctrl-C. The
-        // program exits when its input closes.
+        // watchdog kills the group if this process ends first.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut builder, 0);
         if errors == Errors::Captured {
@@ -112,6 +123,8 @@ impl Child {
         }
         let builder = builder.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = builder.spawn().map_err(|error| format!("{name}: {error}"))?;
+        #[cfg(unix)]
+        crate::watchdog::watch(process.id());
         Ok(Child {
             command: command.clone(),
             stdin: process.stdin.take().expect("stdio is piped"),
@@ -146,24 +159,38 @@ impl Child {
     }
 
     fn response(&mut self) -> Result<String, String> {
-        match receive(&self.lines, RESPONSE_TIMEOUT_MS) {
-            Ok(response) => response.map_err(|error| error.to_string()),
-            Err(RecvTimeoutError::Disconnected) => {
-                Err("it exited without responding; expected one line with a JSON array".to_string())
-            }
-            Err(RecvTimeoutError::Timeout) => {
-                // Go, Java and the Python package print their stacks on this signal.
-                #[cfg(unix)]
-                if self.errors.is_some() {
-                    self.signal(nix::sys::signal::SIGQUIT);
+        const EXPECTED: &str = "expected one line with a JSON array";
+        // A child of the program may hold the pipe open, so its end does not show every exit.
+        let mut exit: Option<ExitStatus> = None;
+        for _ in 0..RESPONSE_TIMEOUT_MS / EXIT_POLL_MS {
+            match receive(&self.lines, EXIT_POLL_MS) {
+                Ok(response) => return response.map_err(|error| error.to_string()),
+                Err(RecvTimeoutError::Disconnected) => {
+                    return Err(format!("it exited without responding; {EXPECTED}"));
                 }
-                Err(format!(
-                    "it hangs: no response within {} s; check that it does not block or loop, and \
-                     that it flushes its output",
-                    RESPONSE_TIMEOUT_MS / 1_000
-                ))
+                // This last wait was for a response written just before the exit. After a
+                // successful exit, the program may be a launcher whose child will respond.
+                Err(RecvTimeoutError::Timeout) if exit.is_some_and(|it| !it.success()) => break,
+                Err(RecvTimeoutError::Timeout) => exit = self.process.try_wait().ok().flatten(),
             }
         }
+
+        if let Some(status) = exit {
+            // Its children also hold standard error open, which `last_words` reads to the end.
+            #[cfg(unix)]
+            self.signal(nix::sys::signal::SIGKILL);
+            return Err(format!("it exited without responding ({status}); {EXPECTED}"));
+        }
+        // Go, Java and the Python package print their stacks on this signal.
+        #[cfg(unix)]
+        if self.errors.is_some() {
+            self.signal(nix::sys::signal::SIGQUIT);
+        }
+        Err(format!(
+            "it hangs: no response within {} s; check that it does not block or loop, and that it \
+             flushes its output",
+            RESPONSE_TIMEOUT_MS / 1_000
+        ))
     }
 
     fn take_errors(&self) -> Vec<u8> {
@@ -195,7 +222,10 @@ impl Child {
 impl Drop for Child {
     fn drop(&mut self) {
         #[cfg(unix)]
-        self.signal(nix::sys::signal::SIGKILL);
+        {
+            self.signal(nix::sys::signal::SIGKILL);
+            crate::watchdog::forget(self.process.id());
+        }
         let _ended_already = self.process.kill();
         let _status = self.process.wait();
     }

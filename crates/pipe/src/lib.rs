@@ -15,7 +15,10 @@ mod child;
 mod conversation;
 mod piped;
 mod system_calls;
+#[cfg(unix)]
+mod watchdog;
 
+pub use child::stop_programs;
 pub use conversation::{Conversation, Errors, ProgramFailed, Responses};
 pub use piped::{Piped, PipedOptions};
 pub use system_calls::{SystemCall, SystemCalls};

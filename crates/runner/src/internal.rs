@@ -5,6 +5,7 @@ use hadr_core::model::{Names, Registry};
 use hadr_measure::evidence::{Evidence, NamedEvent};
 use hadr_oracle::internal::{DIVERGENCE, StepSpan};
 use hadr_oracle::{PROPERTIES, Property};
+pub use hadr_pipe::stop_programs;
 
 use crate::coverage::Coverage;
 use crate::destroyed::DestroyedData;
