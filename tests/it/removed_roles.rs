@@ -109,6 +109,17 @@ fn remaining_use_is_reported_with_both_lines() {
 }
 
 #[test]
+fn unrelated_mistake_is_not_blamed_on_a_removal() {
+    let folder = Folder::new();
+    // Keeping only the ZKFCs is another mistake, which hides that of the backup.
+    let design = "include = 'builtin/architectures/stock-qjm.toml'\n\
+         topology = { remove = ['journalnode', 'zkfc', 'zookeeper'], roles.namenode = 1 }\n\
+         backup = [{ systems = ['hbase'], site = 'off-site', interval = '6h', retention = '9d' }]";
+    folder.file("a.toml", design);
+    folder.expect("run a.toml", 2, "error: a.toml:3:24: cannot back up hbase");
+}
+
+#[test]
 fn role_that_a_process_needs_is_reported() {
     let folder = Folder::new();
     for (role, message) in [

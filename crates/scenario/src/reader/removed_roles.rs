@@ -57,13 +57,22 @@ fn selects(group: &Group, role: &str, vocabulary: &Vocabulary) -> bool {
         || selects(whom, role, vocabulary)
 }
 
+fn mentions(message: &str, role: &str) -> bool {
+    message.to_lowercase().contains(role)
+}
+
 impl Request<'_> {
     /// Points an error at the removal that causes it, if any does.
     pub(super) fn blame_removal(self, error: Diagnostic) -> Diagnostic {
         let Diagnostic { file, line, column, claim, .. } = &error;
         // A hint may list the roles, so it changes with any removal.
         let is_same = |it: &Diagnostic| (&it.file, it.line, &it.claim) == (file, *line, claim);
-        match self.removal_where(|outcome| !outcome.is_err_and(|other| is_same(&other))) {
+        let is_cause = |role: &str, outcome: Result<Document, Diagnostic>| match outcome {
+            Ok(_) => true,
+            // Keeping one of several roles can cause an earlier error, which only hides this one.
+            Err(other) => !is_same(&other) && mentions(claim, role),
+        };
+        match self.removal_where(is_cause) {
             Some((_, at)) if (&at.file, at.line, at.column) == (file, *line, *column) => error,
             Some((role, at)) => Diagnostic {
                 claim: format!("cannot remove {role}, which {file}:{line} still needs ({claim})"),
@@ -85,14 +94,19 @@ impl Request<'_> {
         self,
         build: &dyn Fn(Scenario) -> Result<(), String>,
     ) -> Result<(), Diagnostic> {
-        let failure = |outcome: Result<Document, Diagnostic>| match outcome {
-            Ok(Document::Scenario(scenario)) => build(*scenario).err(),
-            Ok(Document::Disaster(_)) | Err(_) => None,
+        let failure = |document| match document {
+            Document::Scenario(scenario) => build(*scenario).err(),
+            Document::Disaster(_) => None,
         };
-        let Some(reason) = failure(self.read(None).map(|it| it.loaded.document)) else {
+        let Some(reason) = self.read(None).ok().and_then(|it| failure(it.loaded.document)) else {
             return Ok(());
         };
-        let blamed = self.removal_where(|outcome| failure(outcome).as_ref() != Some(&reason));
+        let blamed = self.removal_where(|role, outcome| match outcome.map(failure) {
+            Ok(None) => true,
+            Ok(Some(other)) if other == reason => false,
+            // As in `blame_removal`, another error may only hide this one.
+            Ok(Some(_)) | Err(_) => mentions(&reason, role),
+        });
         let Some((role, at)) = blamed else { return Ok(()) };
         Err(Diagnostic {
             claim: format!("cannot remove {role}, which is still needed ({reason})"),
@@ -105,11 +119,14 @@ impl Request<'_> {
     /// loading without that removal.
     fn removal_where(
         self,
-        is_cause: impl Fn(Result<Document, Diagnostic>) -> bool,
+        is_cause: impl Fn(&str, Result<Document, Diagnostic>) -> bool,
     ) -> Option<(String, Diagnostic)> {
         let (merged, sources) = self.merge(None).ok()?;
         let without = |role| self.read(Some(role)).map(|reading| reading.loaded.document);
-        let removal = merged.removals.iter().find(|removal| is_cause(without(&removal.role)))?;
+        let removal = merged
+            .removals
+            .iter()
+            .find(|removal| is_cause(&removal.role, without(&removal.role)))?;
         Some((removal.role.clone(), sources.diagnostic(SpannedError::at(removal.place, ""))))
     }
 }
