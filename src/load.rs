@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use hadr_scenario::internal::Request;
 use hadr_scenario::reader::read::tree_hash;
-use hadr_scenario::syntax::diagnostic::Sources;
+use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::plain_text::check_text;
 use hadr_scenario::syntax::source::{read_text, read_tree};
 use hadr_scenario::syntax::tree::read_toml;
@@ -123,17 +123,16 @@ pub(crate) fn read_design_or_disaster(
 pub(crate) fn read_assumptions<T>(
     path: Option<&str>,
     defaults: &str,
-    read: fn(&str) -> Result<T, String>,
+    read: fn(&str) -> Result<T, SpannedError>,
 ) -> Result<T, Error> {
     let text = path.map_or_else(
         || Ok(defaults.to_string()),
         |path| read_text(path, &Disk, ASSUMPTIONS_BYTES_MAX),
     )?;
     let mut sources = Sources::default();
-    if let Ok(root) = read_toml(sources.add(path.unwrap_or_default(), &text), &text) {
-        check_text(&root).map_err(|error| sources.diagnostic(error))?;
-    }
-    read(&text).map_err(|message| {
-        Error::InvalidInput(format!("{}: {message}", path.unwrap_or("built-in defaults")))
-    })
+    let source = sources.add(path.unwrap_or("built-in defaults"), &text);
+    let invalid = |error| Error::InvalidInput(sources.diagnostic(error).to_string());
+    let root = read_toml(source, &text).map_err(invalid)?;
+    check_text(&root).map_err(|error| sources.diagnostic(error))?;
+    read(&text).map_err(invalid)
 }

@@ -15,7 +15,8 @@ use hadr_report::command_line::{program, quoted};
 use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
+use hadr_scenario::assumptions::hazards::HAZARDS;
+use hadr_scenario::internal::parse_hazards;
 use hadr_scenario::{Scenario, Vocabulary, serialize};
 
 use super::campaign::{interrupt_flag, progress_bar};
@@ -189,7 +190,7 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }
-    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
+    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, parse_hazards)?;
     let exposures = Exposure::of(&design, &hazards).map_err(|reason| bad(&reason))?;
     for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
         print_stderr(&format!(

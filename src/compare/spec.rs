@@ -6,6 +6,7 @@ use hadr_core::model::Registry;
 use hadr_report::command_line::{program, quoted};
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
+use hadr_scenario::internal::parse_prices;
 
 use super::stopping::Stopping;
 use crate::Error;
@@ -98,8 +99,8 @@ impl CompareSpec {
 /// Loads a prices file, the built-in `cloud` prices, or the default ones for `None`.
 pub(crate) fn load_prices(name: Option<&str>, registry: &Registry) -> Result<PriceList, Error> {
     let prices = match name {
-        Some("cloud") => read_assumptions(None, CLOUD_PRICES, PriceList::read)?,
-        file => read_assumptions(file, PRICES, PriceList::read)?,
+        Some("cloud") => read_assumptions(None, CLOUD_PRICES, parse_prices)?,
+        file => read_assumptions(file, PRICES, parse_prices)?,
     };
     if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
         let file = name.unwrap_or("built in");

@@ -7,6 +7,8 @@ use hadr_campaign::fuzz::cause::Cause;
 use hadr_campaign::internal::{Accepted, Share};
 use hadr_runner::internal::{Mechanism, is_known_property};
 use hadr_scenario::FileReader;
+use hadr_scenario::internal::lookalike_error;
+use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;
@@ -76,6 +78,9 @@ fn parse(file: &str, text: &str, scenario: &str) -> Result<Vec<Accepted>, Error>
     };
     let document: Document = toml::from_str(text).map_err(|error| {
         let offset = error.span().map_or(0, |span| span.start);
+        if let Some(cause) = lookalike_error(text, SourcePos { source: 0, offset }) {
+            return bad(offset, &format!("{}; {}", cause.claim, cause.hint.unwrap_or_default()));
+        }
         let hint = "write [[accepted]] entries as `hadr fuzz` prints them";
         bad(offset, &format!("{}; {hint}", error.message()))
     })?;

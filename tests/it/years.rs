@@ -171,7 +171,7 @@ fn worst_episode_reproduces() {
 fn years_rejects_invalid_input() {
     let folder = Folder::new();
     for (faults, hazards, expected) in [
-        ("", hazard("0s", "1m", 0), "line 5"),
+        ("", hazard("0s", "1m", 0), "hazards.toml:5:"),
         ("", hazard("9d", "8d", 0), "expected 1s to 7d"),
         ("", hazard("9d", "1m", 101), "expected 0 to 100"),
         ("", hazard("1h", "2h", 0), "more than one failure domain is down"),

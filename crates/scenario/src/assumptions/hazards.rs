@@ -11,7 +11,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
 use crate::model::{ProcessSpec, Scenario};
-use crate::syntax::spelling::serde_error;
+use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::spelling::{serde_error, spanned_serde_error};
 
 /// The default hazards, as TOML.
 pub const HAZARDS: &str = include_str!("hazards.toml");
@@ -85,6 +86,11 @@ pub struct Place {
 }
 
 impl Hazard {
+    pub(crate) fn parse(text: &str) -> Result<Vec<Hazard>, SpannedError> {
+        let file = toml::from_str::<File>(text);
+        Ok(file.map_err(|error| spanned_serde_error("hazards", &error))?.hazard)
+    }
+
     /// Parses a hazards file.
     ///
     /// # Errors

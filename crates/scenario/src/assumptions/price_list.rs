@@ -5,7 +5,8 @@ use hadr_core::engine::time::SimDuration;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
-use crate::syntax::spelling::serde_error;
+use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::spelling::{serde_error, spanned_serde_error};
 
 /// Prices for a public cloud, as TOML.
 pub const CLOUD_PRICES: &str = include_str!("cloud-prices.toml");
@@ -207,6 +208,10 @@ fn duration<'de, D: Deserializer<'de>>(from: D) -> Result<SimDuration, D::Error>
 }
 
 impl PriceList {
+    pub(crate) fn parse(text: &str) -> Result<PriceList, SpannedError> {
+        toml::from_str(text).map_err(|error| spanned_serde_error("prices", &error))
+    }
+
     /// Parses a prices file.
     ///
     /// # Errors

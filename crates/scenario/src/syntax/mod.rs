@@ -4,6 +4,7 @@ pub mod diagnostic;
 mod display;
 pub mod json;
 mod layout;
+pub(super) mod lookalikes;
 pub mod overlay;
 #[doc(hidden)]
 pub mod plain_text;

@@ -128,7 +128,13 @@ pub(super) fn is_json(path: &str, text: &str) -> bool {
 /// Parses one file, without reading its includes.
 pub(super) fn parse_file(path: &str, source: usize, text: &str) -> Result<Node, SpannedError> {
     let read = if is_json(path, text) { read_json } else { read_toml };
-    Spelling::Internal.tree(flatten_keys(read(source, text)?)?, &[])
+    let root = read(source, text)?;
+    // No scenario has this field, and every estate does.
+    if let Some(applications) = root.table().and_then(|fields| fields.get("application")) {
+        let error = SpannedError::at(applications.place, "this is an estate, not a scenario");
+        return Err(error.hint("pass it to `hadr plan`"));
+    }
+    Spelling::Internal.tree(flatten_keys(root)?, &[])
 }
 
 fn read_file(

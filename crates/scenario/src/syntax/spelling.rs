@@ -3,7 +3,7 @@
 //! A name is converted only at the paths where it has that meaning, so a host called `isolate`
 //! keeps its name. Paths are those of `--set`: a list item contributes its index.
 
-use super::diagnostic::{SpannedError, shortened};
+use super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::tree::{Node, Table, Value};
 use crate::aliases::{in_topic, internal_name, standard_name};
 
@@ -114,8 +114,20 @@ pub(crate) fn value_topic(field: &str) -> Option<&'static str> {
 /// Formats an error in a prices or hazards file. Serde would offer the old names as well, and
 /// would report both spellings in one table as an unexplained duplicate.
 pub(crate) fn serde_error(topic: &str, error: &toml::de::Error) -> String {
-    let text = error.to_string();
-    let text = text.trim_end();
+    with_standard_names(topic, error, error.to_string().trim_end())
+}
+
+/// Like [`serde_error`], for a diagnostic. The file must be the first of its sources.
+pub(crate) fn spanned_serde_error(topic: &str, error: &toml::de::Error) -> SpannedError {
+    let place = SourcePos { source: 0, offset: error.span().map_or(0, |span| span.start) };
+    let spanned = SpannedError::at(place, with_standard_names(topic, error, error.message()));
+    match error.message().starts_with("missing field") {
+        true => spanned.hint(format!("add it; `hadr show {topic}` prints a complete file")),
+        false => spanned,
+    }
+}
+
+fn with_standard_names(topic: &str, error: &toml::de::Error, text: &str) -> String {
     let is_duplicate = |name| error.message() == format!("duplicate field `{name}`");
     if let Some(alias) = in_topic(topic).find(|alias| is_duplicate(alias.new)) {
         return format!("{text}: `{0}` is its old name; remove `{0}`", alias.old);
