@@ -4,7 +4,9 @@ use std::ops::RangeInclusive;
 
 use clap::Args;
 use hadr_assess::dr::DrInputs;
-use hadr_plan::estate::units;
+use hadr_plan::estate::{notation, units};
+
+use super::common::print_stderr;
 
 const HEADING: &str = "Disaster recovery";
 
@@ -56,18 +58,31 @@ impl DrArgs {
 
 const RANGE: RangeInclusive<f64> = 1e-3..=1e6;
 
+/// Parses a quantity like that of an estate, and warns if it has two readings.
+fn quantity(text: &str, parse: fn(&str) -> Option<f64>, expected: &str) -> Result<f64, String> {
+    let Some(value) = parse(text).filter(|value| RANGE.contains(value)) else {
+        let cause = notation::refusal_cause(text, |text| parse(text).is_some());
+        return Err(cause.map_or(expected.to_string(), |cause| format!("{expected}; {cause}")));
+    };
+    if let Some(warning) = notation::ambiguity(text) {
+        print_stderr(&format!("warning: {warning}"));
+    }
+    Ok(value)
+}
+
 /// Returns terabytes.
-fn size(text: &str) -> Result<f64, &'static str> {
-    units::size_tb(text)
-        .filter(|size| RANGE.contains(size))
-        .ok_or("expected a size from 1GB to 1000PB with its unit, such as 200TB")
+fn size(text: &str) -> Result<f64, String> {
+    quantity(
+        text,
+        units::size_tb,
+        "expected a size from 1GB to 1000PB with its unit, such as 200TB",
+    )
 }
 
 /// Returns gigabits per second.
-fn rate(text: &str) -> Result<f64, &'static str> {
-    units::rate_gbit_s(text)
-        .filter(|rate| RANGE.contains(rate))
-        .ok_or("expected a rate from 1Mbit/s to 1000000Gbit/s with its unit, such as 10Gbit/s")
+fn rate(text: &str) -> Result<f64, String> {
+    let expected = "expected a rate from 1Mbit/s to 1000000Gbit/s with its unit, such as 10Gbit/s";
+    quantity(text, units::rate_gbit_s, expected)
 }
 
 fn km(text: &str) -> Result<u64, &'static str> {

@@ -19,6 +19,7 @@ use crate::files::Disk;
 use crate::load::{
     design_overrides, is_disaster_override, needs_first_meaning, read_first_meaning,
 };
+use crate::plan::inputs::read_file as read_estate_file;
 use crate::{Error, builtin};
 
 /// The scenario files of a command.
@@ -86,6 +87,12 @@ impl<'a> Inputs<'a> {
 
 /// Prints warnings about the files, and fails if one removes a role that a process needs.
 pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
+    if let Command::Plan(args) = command
+        && !args.output.style.quiet
+        && let Ok(estate) = read_estate_file(args.estate.as_deref())
+    {
+        estate.warnings.iter().for_each(|warning| print_stderr(&format!("warning: {warning}")));
+    }
     let Some(Inputs { files, is_quiet }) = Inputs::of(command) else { return Ok(()) };
     let vocabulary = &Vocabulary::of(registry);
     let (mut designs, mut disasters) = (Vec::new(), Vec::new());

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use clap::Args;
 use hadr_core::model::Registry;
+use hadr_plan::estate::EstateFile;
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
@@ -91,14 +92,15 @@ fn check_exists(name: &str) -> Outcome {
     Err(Failure::BadInput(format!("{}: no such file or family; {hint}", shortened(name))))
 }
 
-/// Whether the text is a valid file of prices, hazards or accepted findings.
+/// Whether the text is a valid estate, or a file of prices, hazards or accepted findings.
 fn is_other_input(text: &str) -> bool {
     let Ok(table) = text.parse::<toml::Table>() else { return false };
     let is_empty_or_scenario = table.keys().all(|key| ROOT.iter().any(|field| field.name == key));
     !is_empty_or_scenario
         && (table.keys().eq(["accepted"])
             || Hazard::read(text).is_ok()
-            || PriceList::read(text).is_ok())
+            || PriceList::read(text).is_ok()
+            || EstateFile::read("", text).is_ok())
 }
 
 fn resolved(request: Request<'_>, is_public: bool, registry: &Registry) -> Result<String, Failure> {

@@ -3,7 +3,7 @@
 use hadr_assess::cluster_settings;
 use hadr_check::Design;
 use hadr_core::model::Registry;
-use hadr_plan::estate::{Configuration, Estate, EstateFile, Reference};
+use hadr_plan::estate::{Configuration, Estate, EstateFile, Reference, other_format_error};
 use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text, resolve_path};
@@ -19,8 +19,12 @@ pub(crate) const EXAMPLE_NAME: &str = "bundled example";
 
 /// `None` reads the bundled example.
 pub(crate) fn read_file(path: Option<&str>) -> Result<EstateFile, Error> {
-    let text = path.map(|path| read_text(path, &Disk, FILE_BYTES_MAX)).transpose()?;
-    Ok(EstateFile::read(path.unwrap_or(EXAMPLE_NAME), text.as_deref().unwrap_or(EXAMPLE))?)
+    let Some(path) = path else { return Ok(EstateFile::read(EXAMPLE_NAME, EXAMPLE)?) };
+    let text = read_text(path, &Disk, FILE_BYTES_MAX).map_err(|error| {
+        // A spreadsheet is not even text.
+        other_format_error(path, "").filter(|_| Disk::has_file(path)).unwrap_or(error)
+    })?;
+    Ok(EstateFile::read(path, &text)?)
 }
 
 pub(super) fn read_estate(path: Option<&str>, registry: &Registry) -> Result<Estate, Error> {
@@ -30,16 +34,28 @@ pub(super) fn read_estate(path: Option<&str>, registry: &Registry) -> Result<Est
         None => load_prices(None, registry)?,
         Some(named) if named.path == "cloud" => load_prices(Some("cloud"), registry)?,
         Some(named) => load_prices(Some(&resolve(named)), registry)
-            .map_err(|error| named.error(error.to_string()))?,
+            .map_err(|error| cite(named, error.to_string()))?,
     };
     let configuration = file
         .config
         .as_ref()
-        .map(|named| configuration(resolve(named), registry).map_err(|reason| named.error(reason)));
+        .map(|named| configuration(resolve(named), registry).map_err(|reason| cite(named, reason)));
     Ok(file.clone().complete(prices, configuration.transpose()?.unwrap_or_default()))
 }
 
+/// Reports an error at the estate's line that names the file, unless it quotes a line of its own.
+fn cite(reference: &Reference, message: String) -> Error {
+    if message.contains('\n') {
+        Error::InvalidInput(message)
+    } else {
+        reference.error(message).into()
+    }
+}
+
 fn configuration(path: String, registry: &Registry) -> Result<Configuration, String> {
+    /// An ACL would lock out a client without its secret, so the designs have neither.
+    const ZNODE_ACCESS: [&str; 2] = [".acl", "zookeeper.auth"];
+
     let input = ClusterInput { paths: vec![path], ..ClusterInput::default() };
     let words = &Vocabulary::of(registry);
     let found =
@@ -48,8 +64,11 @@ fn configuration(path: String, registry: &Registry) -> Result<Configuration, Str
     let (said, origin) = found.source.as_written(scenario, said.clone());
     let mut own = cluster_settings::configuration(&Design { scenario, said: &said, words, origin });
 
-    // The plan's scenarios are written out. An ACL would lock out a client without its secret.
-    own.settings
-        .retain(|it| redact_setting(&it.key, &it.value) == it.value && !it.key.ends_with(".acl"));
+    // The plan's scenarios are written out. A redacted value simulates like the original, whereas
+    // a design would put its default in the place of a missing one.
+    own.settings.retain(|it| !ZNODE_ACCESS.iter().any(|ending| it.key.ends_with(ending)));
+    for setting in &mut own.settings {
+        setting.value = redact_setting(&setting.key, &setting.value);
+    }
     Ok(own)
 }

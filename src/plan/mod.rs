@@ -19,7 +19,7 @@ use hadr_report::compare::page::Language;
 use hadr_report::plan::Report;
 use hadr_runner::run_cache::RunCache;
 
-use self::inputs::{EXAMPLE_NAME, read_estate};
+use self::inputs::{EXAMPLE_NAME, read_estate, read_file};
 use crate::cache::DiskCache;
 use crate::error::{Error, catch_panic};
 use crate::files::Disk;
@@ -66,6 +66,8 @@ pub struct PlanReport {
     pub json: serde_json::Value,
     /// The files that `hadr plan` writes: each path within its folder, and the content.
     pub files: Vec<(String, String)>,
+    /// `file:line: message` for each quantity in the estate that may have been meant differently.
+    pub warnings: Vec<String>,
 }
 
 impl Planner {
@@ -140,6 +142,7 @@ impl Planner {
             annual_cost: outcome.plan.as_ref().map(|plan| plan.annual_cost),
             files: report.files(Language::English),
             json: report.json,
+            warnings: read_file(self.path.as_deref())?.warnings,
         })
     }
 

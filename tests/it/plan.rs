@@ -186,9 +186,8 @@ fn scenarios_repeat_the_plan_and_edits_are_kept() {
     assert_eq!(folder.read("out/scenarios/pond.toml"), edited);
 }
 
-#[test]
-fn uses_own_settings_without_their_secrets() {
-    let folder = Folder::new();
+/// Writes the configuration of an HA cluster, and returns an estate that uses it.
+fn lake_with_fencing(folder: &Folder, methods: &str) -> String {
     let property =
         |name, value| format!("<property><name>{name}</name><value>{value}</value></property>");
     let site = [
@@ -198,13 +197,46 @@ fn uses_own_settings_without_their_secrets() {
         property("dfs.namenode.rpc-address.ns.nn2", "b:8020"),
         property("dfs.namenode.shared.edits.dir", "qjournal://a:8485;b:8485;c:8485/ns"),
         property("dfs.ha.automatic-failover.enabled", "true"),
-        property("dfs.ha.fencing.methods", "sshfence"),
+        property("dfs.ha.fencing.methods", methods),
+        property("net.topology.script.file.name", "/opt/racks"),
         property("ha.zookeeper.quorum", "a:2181,b:2181,c:2181"),
         property("ha.zookeeper.auth", "digest:zkfc:hunter2"),
     ];
     folder.file("conf/hdfs-site.xml", &format!("<configuration>{}</configuration>", site.concat()));
     let lake = application("lake", "hdfs", 9, ["any", "any"], "targets.host.rto = \"1h\"");
-    let estate = format!("config = \"conf\"\nsite = [{{ name = \"main\" }}]\n{lake}");
+    format!("config = \"conf\"\nsite = [{{ name = \"main\" }}]\n{lake}")
+}
+
+#[test]
+fn keeps_a_fencing_command_without_its_arguments() {
+    let folder = Folder::new();
+    let estate = lake_with_fencing(&folder, "shell(/opt/fence --password hunter2)");
+    let (_, document) = plan(&folder, &estate, "--runs 1", 0);
+    assert!(folder.read("out/scenarios/lake.toml").contains("shell(/opt/fence [redacted])"));
+    for name in ["scenarios/lake.toml", "runbook.md", "plan.json", "report.html"] {
+        let text = folder.read(&format!("out/{name}"));
+        assert!(!text.contains("hunter2") && !text.contains("/bin/true"), "{name}");
+    }
+
+    // A setting that describes the layout is not taken over, but the user still has it.
+    let mut required = document["plan"]["required_settings"].as_array().unwrap().iter();
+    let script = required.find(|it| it["key"] == "net.topology.script.file.name").unwrap();
+    assert_eq!(script["replaces_own"], true);
+}
+
+#[test]
+fn runbook_does_not_replace_unknown_fencing() {
+    let folder = Folder::new();
+    let lake = application("lake", "hdfs", 9, ["any", "any"], "targets.host.rto = \"1h\"");
+    plan(&folder, &format!("site = [{{ name = \"main\" }}]\n{lake}"), "--runs 1", 0);
+    let runbook = folder.read("out/runbook.md");
+    assert!(runbook.contains("if you have a fencing command, keep it"), "{runbook}");
+}
+
+#[test]
+fn uses_own_settings_without_their_secrets() {
+    let folder = Folder::new();
+    let estate = lake_with_fencing(&folder, "sshfence");
 
     // sshfence cannot reach a host without power, so the standby waits for its replacement.
     let (text, document) = plan(&folder, &estate, "--runs 1", 1);
@@ -222,6 +254,10 @@ fn mistakes_have_a_line_and_a_next_step() {
     for (estate, place, advice) in [
         (valid.replace("18 TB", "18"), "e.toml:9:", "such as \"40 TB\""),
         (valid.replace("1,000 km", "1,5 km"), "e.toml:5:", "such as \"600 km\""),
+        (valid.replace("18 TB", "2,5 PB"), "e.toml:9:", "not a comma: write 2.5"),
+        (valid.replace("4 h", "4小时"), "e.toml:11:", "\"小时\" is not such a unit"),
+        (valid.replace("data = ", "data =\u{a0}"), "e.toml:9:7:", "a no-break space"),
+        (format!("witness_distance = '1.200 km'\n{valid}"), "e.toml:1:", "could mean 1200 km"),
         (valid.replace("\"kafka\"", "\"kafak\""), "e.toml:8:", "did you mean \"kafka\""),
         (valid.replace("\"1 min\"", "\"none\""), "e.toml:12:", "\"any\" to set no limit"),
         (valid.replace("logical", "logic"), "e.toml:13:", "did you mean \"logical\""),
@@ -243,6 +279,75 @@ fn mistakes_have_a_line_and_a_next_step() {
         assert!(status == 2 && text.contains(place) && text.contains(advice), "{advice}: {text}");
     }
     assert!(!folder.path("reports").exists());
+}
+
+#[test]
+fn file_of_another_kind_is_named() {
+    let folder = Folder::new();
+    for (name, text, format) in [
+        ("e.json", "{\"site\": []}", "JSON"),
+        ("e.yaml", "site:\n- name: main", "YAML"),
+        ("e.csv", "name;data", "CSV"),
+        ("e.txt", "name,data,RTO\n", "CSV"),
+        ("yaml.toml", "# Sites\nsite:\n- name: main", "YAML"),
+    ] {
+        folder.file(name, text);
+        let message =
+            format!("is {format}, but an estate is written in TOML; `hadr init --estate`");
+        folder.expect(&format!("plan {name}"), 2, &message);
+    }
+
+    folder.file("e.toml", &events(["4 h", "1 min"]));
+    folder.expect("show e.toml", 0, "[[application]]");
+    for command in ["assess", "check", "run", "compare"] {
+        let message = "this is an estate, not a scenario; pass it to `hadr plan`";
+        folder.expect(&format!("{command} e.toml"), 2, message);
+    }
+}
+
+#[test]
+fn mistake_in_a_named_file_is_reported_there() {
+    let folder = Folder::new();
+    let (_, prices) = folder.run("show prices");
+    folder.file("missing.toml", &prices.replace("\ncurrency", "\n# currency"));
+    folder.file("space.toml", &format!("a =\u{a0}1\n{prices}"));
+    folder.file("design.toml", "topology.roles.namenod = 1");
+    for (setting, start, cause) in [
+        ("prices = 'missing.toml'", "error: missing.toml:1:1:", "`currency`; add it"),
+        ("prices = 'space.toml'", "error: space.toml:1:4:", "no-break space"),
+        ("config = 'design.toml'", "error: design.toml:1:", "namenod"),
+    ] {
+        folder.file("e.toml", &format!("{setting}\n{}", events(["4 h", "1 min"])));
+        let (status, text) = folder.run("plan e.toml");
+        assert!(status == 2 && text.starts_with(start) && text.contains(cause), "{text}");
+        assert!(!text.contains("\\n"), "{text}");
+    }
+}
+
+#[test]
+fn ambiguous_quantities_get_a_warning() {
+    let folder = Folder::new();
+    let estate = SITES.replace("1,000 km", "1.200 km")
+        + &application("1.500 jobs", "kafka", 1, ["any", "any"], "");
+    let (text, _) = plan(&folder, &estate, "--runs 1", 0);
+    let warning = "e.toml:5: \"1.200 km\" is read as 1.2 km, but could mean 1200 km";
+    assert!(text.contains(&format!("warning: {warning}")), "{text}");
+    let report = Planner::of(folder.path("e.toml").to_string_lossy()).runs(1).run().unwrap();
+    assert!(matches!(&report.warnings[..], [only] if only.contains(warning)), "{report:?}");
+
+    folder.expect("assess none --dr --data-size 2.500TB", 2, "could mean 2500 TB");
+    folder.expect("assess none --dr --data-size 2,5PB", 2, "not a comma: write 2.5");
+}
+
+#[test]
+fn scenario_files_avoid_the_device_names_of_windows() {
+    let folder = Folder::new();
+    let applications =
+        ["CON", "lpt1", "console"].map(|name| application(name, "kafka", 1, ["any", "any"], ""));
+    plan(&folder, &(SITES.to_owned() + &applications.concat()), "--runs 1", 0);
+    for stem in ["con-application", "lpt1-application", "console"] {
+        assert!(folder.path(&format!("out/scenarios/{stem}.toml")).exists(), "{stem}");
+    }
 }
 
 #[test]

@@ -4,6 +4,7 @@ use hadr_check::Design;
 use hadr_plan::design::{Setting, System, Systems};
 use hadr_plan::estate::Configuration;
 use hadr_scenario::Scenario;
+use hadr_scenario::redact::redact_setting;
 
 /// The sections whose settings are copied, and a role that reads each.
 const SECTIONS: [(&str, &str); 11] = [
@@ -53,6 +54,7 @@ pub(crate) fn systems(cluster: &Scenario) -> Systems {
 /// The explicit settings of the first cluster of each system.
 pub fn configuration(cluster: &Design<'_>) -> Configuration {
     let (scenario, mut settings) = (cluster.scenario, Vec::new());
+    let mut left_out = Vec::new();
     for (name, role) in SECTIONS {
         let found = cluster.words.section(name).zip(cluster.of_role(role).next());
         let Some((section, process)) = found else { continue };
@@ -66,8 +68,14 @@ pub fn configuration(cluster: &Design<'_>) -> Configuration {
                 true => cluster.zkfc_value(process, key),
                 false => cluster.effective_value(process, key),
             };
+            if value.stock {
+                continue;
+            }
             // `kdc` lists hosts.
-            if !value.stock && key != "kdc" && !LAYOUT_KEYS.iter().any(|part| key.contains(part)) {
+            if key == "kdc" || LAYOUT_KEYS.iter().any(|part| key.contains(part)) {
+                let value = redact_setting(key, &value.text);
+                left_out.push(Setting { section: name, key: key.to_owned(), value });
+            } else {
                 add(key, &value.text);
             }
         }
@@ -76,10 +84,11 @@ pub fn configuration(cluster: &Design<'_>) -> Configuration {
     let is_count = |setting: &Setting| KAFKA_REPLICAS.contains(&&*setting.key);
     let is_large = |setting: &Setting| setting.value.parse().is_ok_and(|it: u32| BROKERS_MIN < it);
     if settings.iter().any(|setting| is_count(setting) && is_large(setting)) {
-        settings.retain(|setting| !is_count(setting));
+        left_out.extend(settings.extract_if(.., |setting| is_count(setting)));
     }
     Configuration {
         settings,
+        left_out,
         has_kerberos: has(scenario, "kdc"),
         has_kafka_on_zookeeper: has(scenario, "kafka-broker") && !has(scenario, "kafka-controller"),
     }

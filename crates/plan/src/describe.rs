@@ -100,13 +100,13 @@ fn required_settings(answer: &Answer<'_>) -> Vec<RequiredSetting> {
             names.push(subject.application.name.clone());
         }
     }
-    let own = &answer.search.estate.configuration.settings;
+    let own = &answer.search.estate.configuration;
     Vec::from_iter(users.into_iter().map(|((section, key, value), applications)| RequiredSetting {
         section,
         key: key.clone(),
         value: value.clone(),
         applications,
-        replaces_own: own.iter().any(|own| own.key == *key && own.value != *value),
+        replaces_own: own.differs_from(key, value),
     }))
 }
 

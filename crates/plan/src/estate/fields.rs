@@ -6,7 +6,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::syntax::tree::{Node, Value};
 
-use super::units;
+use super::{notation, units};
 
 pub(super) type Read<T> = Result<T, SpannedError>;
 
@@ -73,6 +73,12 @@ pub(super) fn expected(node: &Node, what: &str) -> SpannedError {
     SpannedError::at(node.place, format!("expected {what}"))
 }
 
+/// The error for an invalid quantity, which names its notation if that is the cause.
+fn refused(node: &Node, is_readable: impl Fn(&str) -> bool, what: &str) -> SpannedError {
+    let cause = node.text().and_then(|text| notation::refusal_cause(text, is_readable));
+    SpannedError { hint: cause, ..expected(node, what) }
+}
+
 /// A quantity within `range`. `what` describes the valid values.
 pub(super) fn quantity(
     node: &Node,
@@ -81,7 +87,8 @@ pub(super) fn quantity(
     what: &str,
 ) -> Read<f64> {
     let value = node.scalar().and_then(|text| parse(&text));
-    value.filter(|value| range.contains(value)).ok_or_else(|| expected(node, what))
+    let is_readable = |text: &str| parse(text).is_some();
+    value.filter(|value| range.contains(value)).ok_or_else(|| refused(node, is_readable, what))
 }
 
 pub(super) fn text(node: &Node) -> Read<&str> {
@@ -109,7 +116,8 @@ pub(super) fn items(node: &Node) -> &[Node] {
 pub(super) fn duration(node: &Node) -> Read<SimDuration> {
     let value = node.scalar().and_then(|text| units::duration(&text));
     value.filter(|value| *value <= DURATION_MAX).ok_or_else(|| {
-        expected(node, "a duration of up to ten years with its unit, such as \"30 min\" or \"4h\"")
+        let what = "a duration of up to ten years with its unit, such as \"30 min\" or \"4h\"";
+        refused(node, |text| units::duration(text).is_some(), what)
     })
 }
 
@@ -126,7 +134,7 @@ pub(super) fn rate_gbit_s(node: &Node) -> Read<f64> {
 
 pub(super) fn factor(node: &Node, max: f64) -> Read<f64> {
     let what = format!("a number from 1 to {max}, such as 1.5");
-    quantity(node, |text| text.trim_end_matches('x').parse().ok(), 1.0..=max, &what)
+    quantity(node, |text| text.trim_end_matches('x').trim_end().parse().ok(), 1.0..=max, &what)
 }
 
 pub(super) fn share(node: &Node, min_percent: f64) -> Read<f64> {

@@ -1,6 +1,8 @@
 //! What a business has and needs: sites, applications and targets, without any daemon.
 
 mod fields;
+mod format;
+pub mod notation;
 mod reader;
 mod targets;
 pub mod units;
@@ -8,6 +10,7 @@ pub mod units;
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::assumptions::price_list::PriceList;
 
+pub use self::format::other_format_error;
 pub use self::reader::{APPLICATIONS_MAX, EstateFile, Reference, SITES_MAX};
 pub use self::targets::{Measure, Target};
 pub(crate) use self::targets::{Targets, ladder};
@@ -32,8 +35,18 @@ pub struct Estate {
 #[derive(Clone, Debug, Default)]
 pub struct Configuration {
     pub settings: Vec<Setting>,
+    /// The user's settings that no design takes over, without secrets. A design may replace them.
+    pub left_out: Vec<Setting>,
     pub has_kerberos: bool,
     pub has_kafka_on_zookeeper: bool,
+}
+
+impl Configuration {
+    /// Whether the user's files give the key another value.
+    pub(crate) fn differs_from(&self, key: &str, value: &str) -> bool {
+        let mut own = self.settings.iter().chain(&self.left_out);
+        own.any(|setting| setting.key == key && setting.value != value)
+    }
 }
 
 #[derive(Clone, Debug)]

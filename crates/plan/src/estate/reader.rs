@@ -9,12 +9,12 @@ use hadr_scenario::Diagnostic;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::plain_text::check_text;
-use hadr_scenario::syntax::tree::{Node, read_toml};
+use hadr_scenario::syntax::tree::{Node, Value, read_toml};
 
 use super::fields::{self, Fields, Read, duration, expected, flag, items, quantity};
 use super::{
     Application, Configuration, Estate, ExistingLink, Measure, Options, Site, Target, Targets,
-    units,
+    notation, other_format_error, units,
 };
 use crate::Protection;
 use crate::design::{Operators, REGION_KM, System, Systems};
@@ -74,6 +74,8 @@ impl Reference {
 pub struct EstateFile {
     pub prices: Option<Reference>,
     pub config: Option<Reference>,
+    /// `file:line: message` for each quantity that may have been meant differently.
+    pub warnings: Vec<String>,
     sites: Vec<Site>,
     applications: Vec<Application>,
     options: Options,
@@ -88,8 +90,10 @@ impl EstateFile {
     /// Returns the first mistake, with its line.
     pub fn read(path: &str, text: &str) -> Result<EstateFile, Diagnostic> {
         let mut sources = Sources::default();
-        let root = read_toml(sources.add(path, text), text);
-        let file = root.and_then(|root| check_text(&root).and_then(|()| estate(&root, &sources)));
+        let root = read_toml(sources.add(path, text), text).map_err(|error| {
+            other_format_error(path, text).unwrap_or_else(|| sources.diagnostic(error))
+        })?;
+        let file = check_text(&root).and_then(|()| estate(&root, &sources));
         file.map_err(|error| sources.diagnostic(error))
     }
 
@@ -129,6 +133,7 @@ fn estate(root: &Node, sources: &Sources) -> Read<EstateFile> {
         applications: applications(top, sources)?,
         prices: top.optional("prices", reference)?,
         config: top.optional("config", reference)?,
+        warnings: warnings(root, sources),
         has_kerberos: top.optional("kerberos", flag)?,
         restore_gbit_s: top.optional("restore_bandwidth", fields::rate_gbit_s)?,
         provision: lead_time("provision")?,
@@ -151,6 +156,29 @@ fn estate(root: &Node, sources: &Sources) -> Read<EstateFile> {
     })
 }
 
+/// Ambiguous quantities are not refused, because a file that a release accepted must remain valid.
+fn warnings(root: &Node, sources: &Sources) -> Vec<String> {
+    /// The fields with names and paths, which may look like quantities.
+    const FREE_TEXT: [&str; 4] = ["name", "to", "prices", "config"];
+    let mut found = Vec::new();
+    let mut pending = vec![root];
+    while let Some(node) = pending.pop() {
+        match &node.value {
+            Value::Text(text) => found.extend(notation::ambiguity(text).map(|it| (node.place, it))),
+            Value::List(items) => pending.extend(items),
+            Value::Table(fields) => {
+                let others = fields.iter().filter(|(name, _)| !FREE_TEXT.contains(&name.as_str()));
+                pending.extend(others.map(|(_, entry)| &entry.node));
+            }
+            Value::Number(_) | Value::Flag(_) => {}
+        }
+    }
+    found.sort();
+    Vec::from_iter(found.into_iter().map(|(place, message)| {
+        format!("{}:{}: {message}", sources.name(place.source), sources.line_and_column(place).0)
+    }))
+}
+
 /// A table below the top level. TOML adds a line at the end of a file to its last table.
 fn table<'a>(node: &'a Node, what: &'a str, known: &[&str]) -> Read<Fields<'a>> {
     let mut misplaced = OPTIONS.iter().chain(&DEFAULTS).filter(|name| !known.contains(name));
@@ -165,9 +193,10 @@ fn table<'a>(node: &'a Node, what: &'a str, known: &[&str]) -> Read<Fields<'a>> 
 
 fn witness_km(node: &Node) -> Read<u64> {
     let what = format!("more than {REGION_KM} km, because the witness is in a third region");
-    Some(fields::distance_km(node)?)
-        .filter(|km| REGION_KM < *km)
-        .ok_or_else(|| expected(node, &what))
+    Some(fields::distance_km(node)?).filter(|km| REGION_KM < *km).ok_or_else(|| SpannedError {
+        hint: node.text().and_then(notation::ambiguity),
+        ..expected(node, &what)
+    })
 }
 
 fn operators(node: &Node) -> Read<Operators> {
@@ -263,13 +292,25 @@ fn file_stem(name: &str, taken: &mut BTreeSet<String>) -> String {
     let words =
         lower.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty());
     let stem = Some(Vec::from_iter(words).join("-")).filter(|stem| !stem.is_empty());
-    let stem = stem.unwrap_or_else(|| "application".to_owned());
+    let stem = match stem {
+        None => "application".to_owned(),
+        Some(stem) if is_windows_device(&stem) => format!("{stem}-application"),
+        Some(stem) => stem,
+    };
     let (mut unique, mut number) = (stem.clone(), 1);
     while !taken.insert(unique.clone()) {
         number += 1;
         unique = format!("{stem}-{number}");
     }
     unique
+}
+
+/// Whether Windows reserves this lower-case name for a device, whatever extension follows it.
+fn is_windows_device(stem: &str) -> bool {
+    let port = stem.strip_prefix("com").or_else(|| stem.strip_prefix("lpt"));
+    let is_port =
+        port.is_some_and(|number| number.chars().count() == 1 && "0123456789¹²³".contains(number));
+    is_port || ["con", "prn", "aux", "nul"].contains(&stem)
 }
 
 fn application(own: Fields<'_>, top: Fields<'_>, name: String, line: usize) -> Read<Application> {
@@ -352,7 +393,9 @@ fn limit(node: &Node) -> Read<Option<SimDuration>> {
     match node.text() {
         Some("any") => Ok(None),
         _ => duration(node).map(Some).map_err(|error| {
-            error.hint("write \"0\" to allow nothing, or \"any\" to set no limit")
+            let advice = "write \"0\" to allow nothing, or \"any\" to set no limit";
+            // A hint about the notation is more specific.
+            if error.hint.is_some() { error } else { error.hint(advice) }
         }),
     }
 }

@@ -42,7 +42,8 @@ pub fn rate_gbit_s(text: &str) -> Option<f64> {
         prefixes.into_iter().find(|(it, _)| unit.to_ascii_lowercase().starts_with(it))?;
     let value = scaled(&number, power)?;
     match (&unit[1..], unit[1..].to_lowercase().trim_end_matches("/s")) {
-        ("B/s" | "Bps", _) => Some(value * 8.0),
+        // `GBPS` is missing here because it usually means bits. It gets a warning.
+        ("B/s" | "B/S" | "Bps" | "BpS" | "BPs", _) => Some(value * 8.0),
         ("B", _) => None,
         (_, "b" | "bit" | "bits" | "bps" | "be") => Some(value),
         _ => None,
@@ -107,6 +108,7 @@ mod tests {
         assert_eq!(size_tb("1 TiB"), Some(1.099_511_627_776));
         let rates = ["10 Gbit/s", "10Gbps", "10 Gb/s", "10GbE", "1.25 GB/s", "10,000 Mbit/s"];
         assert_eq!(rates.map(rate_gbit_s), [Some(10.0); 6]);
+        assert_eq!(["500 MB/S", "500 MBps", "4 GBit/S"].map(rate_gbit_s), [Some(4.0); 3]);
         let durations = ["90m", "90 min", "1.5 hours", "1h30m", "1 h 30 minutes"];
         assert_eq!(durations.map(duration), [Some(SimDuration::from_secs(5_400)); 5]);
         assert_eq!(duration("2 months"), duration("60d"));

@@ -155,7 +155,15 @@ impl<'a> Runbook<'a> {
              reasons, and the number and racks of all daemons.",
         );
         let rows = plan.required_settings.iter().map(|setting| {
-            let note = if setting.replaces_own { " (replaces your value)" } else { "" };
+            let note = match &*setting.key {
+                _ if setting.replaces_own => " (replaces your value)",
+                // The design's command does nothing. Copying it would turn real fencing off.
+                "dfs.ha.fencing.methods" => {
+                    " (if you have a fencing command, keep it: it must succeed for a host without \
+                     power)"
+                }
+                _ => "",
+            };
             let [value, names] =
                 [text(&setting.value) + note, text(&setting.applications.join(", "))];
             vec![setting.section.to_owned(), text(&setting.key), value, names]

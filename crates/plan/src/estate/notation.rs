@@ -1,0 +1,150 @@
+//! Explains quantities whose notation differs between countries, such as `1.200 km` or `2,5 PB`.
+//!
+//! A point always starts the decimals, and a comma always separates thousands. Accepting decimal
+//! commas as well would invite `1,250 PB`, which could not be told from a grouped number.
+
+use hadr_scenario::syntax::diagnostic::shortened;
+
+/// Characters that separate groups of digits in some countries.
+const GROUP_MARKS: [char; 5] = [' ', '\u{a0}', '\u{202f}', '\'', '’'];
+
+/// Splits a quantity into its terms, each a number and the text after it: `1h 30 min` has two.
+fn terms(text: &str) -> Vec<(&str, &str)> {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let is_in_number = |c: char| is_digit(c) || ".,_".contains(c) || GROUP_MARKS.contains(&c);
+    let mut terms = Vec::new();
+    let mut rest = text.trim();
+    while rest.starts_with(is_digit) {
+        let (number, tail) = rest.split_at(rest.find(|c| !is_in_number(c)).unwrap_or(rest.len()));
+        let (unit, next) = tail.split_at(tail.find(is_digit).unwrap_or(tail.len()));
+        terms.push((number.trim_end(), unit.trim_end()));
+        rest = next;
+    }
+    terms
+}
+
+/// Writes decimals so that they cannot be taken for a group of thousands.
+fn plain_decimal(whole: &str, decimals: &str) -> String {
+    match decimals.trim_end_matches('0') {
+        "" => whole.to_owned(),
+        three if three.len() == 3 && whole != "0" => format!("{whole}.{three}0"),
+        decimals => format!("{whole}.{decimals}"),
+    }
+}
+
+/// The reading that hadr uses and the other one, if a term has two.
+fn readings(number: &str, unit: &str) -> Option<[String; 2]> {
+    // No percentage or factor is in the thousands.
+    if !unit.starts_with(char::is_alphabetic) || unit == "x" {
+        return None;
+    }
+    // In capitals throughout, the B does not show that bytes are meant.
+    if let Some(prefix) = unit.strip_suffix("BPS") {
+        return Some([format!("{number} {prefix}bit/s"), format!("{number} {prefix}B/s")]);
+    }
+
+    let (whole, last) = number.split_once(['.', ','])?;
+    let could_be_group = last.len() == 3 && last.chars().all(|c| c.is_ascii_digit());
+    if !could_be_group || whole.starts_with('0') {
+        return None;
+    }
+    let decimal = format!("{} {unit}", plain_decimal(whole, last));
+    let grouped = format!("{whole}{last} {unit}");
+    let starts_like_groups = whole.len() <= 3;
+    match (number.contains('.'), starts_like_groups) {
+        (true, true) => Some([decimal, grouped]),
+        (false, false) => Some([grouped, decimal]),
+        // `1200.500` and `1,200` are the documented forms.
+        (true, false) | (false, true) => None,
+    }
+}
+
+/// Names both readings of a quantity that its writer may have meant differently.
+pub fn ambiguity(text: &str) -> Option<String> {
+    let [used, other] =
+        terms(text).into_iter().find_map(|(number, unit)| readings(number, unit))?;
+    let [text, used, other] = [text.trim(), &used, &other].map(shortened);
+    Some(format!("\"{text}\" is read as {used}, but could mean {other}; write the one you mean"))
+}
+
+/// The advice for a number with a decimal comma, or with other marks between its groups.
+fn respelling(number: &str) -> Option<String> {
+    let digits = |part: &str| part.replace(|c: char| !c.is_ascii_digit(), "");
+    if let Some((whole, decimals)) = number.split_once(',')
+        && !decimals.contains([',', '.'])
+        // Otherwise the comma separates thousands.
+        && (decimals.len() != 3 || whole == "0" || whole != digits(whole))
+    {
+        let standard = plain_decimal(&digits(whole), &digits(decimals));
+        return Some(format!(
+            "decimals follow a point, not a comma: write {}",
+            shortened(&standard)
+        ));
+    }
+
+    let has_points_as_marks =
+        1 < number.matches('.').count() && number.split('.').skip(1).all(|group| group.len() == 3);
+    let joined = if has_points_as_marks { digits(number) } else { number.replace(GROUP_MARKS, "") };
+    (joined != number)
+        .then(|| format!("only commas may separate thousands: write {}", shortened(&joined)))
+}
+
+/// Why a quantity was refused, if its notation is the cause. `is_readable` tells whether a text
+/// has a valid number and unit, whatever its size.
+pub fn refusal_cause(text: &str, is_readable: impl Fn(&str) -> bool) -> Option<String> {
+    if is_readable(text) {
+        // It is out of range, which the other reading may not be.
+        return ambiguity(text);
+    }
+    terms(text).into_iter().find_map(|(number, unit)| {
+        let is_unknown = !unit.is_empty() && !is_readable(&format!("1 {unit}"));
+        let unknown_unit = || format!("\"{}\" is not such a unit", shortened(unit));
+        respelling(number).or_else(|| is_unknown.then(unknown_unit))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::units;
+    use super::*;
+
+    #[test]
+    fn names_both_readings() {
+        for (text, readings) in [
+            ("1.200 km", "1.2 km, but could mean 1200 km"),
+            ("2.500TB", "2.5 TB, but could mean 2500 TB"),
+            ("1.125 GB/s", "1.1250 GB/s, but could mean 1125 GB/s"),
+            ("12345,678 GB", "12345678 GB, but could mean 12345.6780 GB"),
+            ("1h 1.000 s", "1 s, but could mean 1000 s"),
+            ("10 GBPS", "10 Gbit/s, but could mean 10 GB/s"),
+        ] {
+            let warning = ambiguity(text).expect(text);
+            assert!(warning.contains(readings), "{warning}");
+        }
+    }
+
+    #[test]
+    fn clear_quantities_have_one_reading() {
+        let numbers = ["1,200", "1.2", "0.125", "1.1250", "1200.500", "1,200.500", "1,200,000"];
+        for text in numbers.map(|number| format!("{number} km")) {
+            assert_eq!(ambiguity(&text), None);
+        }
+        assert_eq!(["2.125%", "1.375x", "1.375", "any"].map(ambiguity), [None, None, None, None]);
+    }
+
+    #[test]
+    fn refusal_names_the_mark_or_the_unit() {
+        let cause = |text| refusal_cause(text, |text| units::size_tb(text).is_some());
+        for (text, expected) in [
+            ("2,5 PB", "decimals follow a point, not a comma: write 2.5"),
+            ("0,500 TB", "decimals follow a point, not a comma: write 0.5"),
+            ("1.234,567 TB", "decimals follow a point, not a comma: write 1234.5670"),
+            ("1.200.000 GB", "only commas may separate thousands: write 1200000"),
+            ("1\u{a0}200 TB", "only commas may separate thousands: write 1200"),
+            ("1,200 tons", "\"tons\" is not such a unit"),
+        ] {
+            assert_eq!(cause(text).as_deref(), Some(expected));
+        }
+        assert_eq!(["40", "many", "900 PB"].map(cause), [None, None, None]);
+    }
+}
