@@ -203,7 +203,8 @@ fn hanging_program_ends_with_hadr() {
             let kill = format!("kill -s {signal} {id}");
             assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
         };
-        assert!(!program_outlives_hadr(LINGER, send), "{signal}");
+        // hadr has told the watchdog about a program by the time it sends the first input.
+        assert!(!program_outlives_hadr(&format!("read a; {LINGER}"), send), "{signal}");
     }
 }
 

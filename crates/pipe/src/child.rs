@@ -122,6 +122,8 @@ impl Child {
             builder.stderr(Stdio::piped());
         }
         let builder = builder.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
+        #[cfg(unix)]
+        crate::watchdog::prepare();
         let mut process = builder.spawn().map_err(|error| format!("{name}: {error}"))?;
         #[cfg(unix)]
         crate::watchdog::watch(process.id());

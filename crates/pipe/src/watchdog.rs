@@ -44,13 +44,18 @@ fn tell(watchdog: Option<&mut Child>, line: &str) {
     }
 }
 
-/// Has the process group killed when this process ends.
-pub(crate) fn watch(group: u32) {
+/// Starts the watchdog unless it runs. This comes before the start of a program, which would
+/// otherwise run unwatched for as long as the shell takes to start.
+pub(crate) fn prepare() {
     let mut watchdog = lock();
     if watchdog.is_none() {
         *watchdog = start();
     }
-    tell(watchdog.as_mut(), &format!("started {group}\n"));
+}
+
+/// Has the process group killed when this process ends.
+pub(crate) fn watch(group: u32) {
+    tell(lock().as_mut(), &format!("started {group}\n"));
 }
 
 /// Withdraws a group that has been killed, since another process may get its ID.
