@@ -9,6 +9,7 @@ use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
 use hadr_report::pretty;
+use hadr_report::run::text::TextOptions;
 use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
 use serde_json::Value;
@@ -19,7 +20,7 @@ use super::campaign::step_bar;
 use super::check::outer_file;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted, write_files};
-use super::compare_targets::RecoveryTargetArgs;
+use super::compare_targets::{RecoveryTargetArgs, warn_about_full_recovery};
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome};
 use crate::Error;
@@ -82,6 +83,10 @@ pub(super) struct AssessArgs {
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
+    /// Print every note, not only the three most important
+    #[arg(long, help_heading = "Output")]
+    details: bool,
+
     /// Folder for report.html, assessment.json, dependencies.dot and changes/
     #[arg(long, value_name = "DIR", default_value = "reports/out/assess", help_heading = "Output")]
     pub(super) out: PathBuf,
@@ -139,7 +144,6 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
 
     let mut document = json::document(&assessment, &title);
     Versions::current(&registry).write_to(&mut document);
-    hadr_report::check::coverage::write_to(&inspection.source.coverage(), &mut document);
     write(&args.out, &assessment, &title, &document)?;
     report_to_ci(args, &assessment)?;
     if args.output.format == Format::Json {
@@ -148,7 +152,11 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         if is_example {
             args.output.print(EXAMPLE_NOTICE);
         }
-        args.output.print(&text::screen(&assessment, &args.out, args.output.paint()));
+        let options = TextOptions { paint: args.output.paint(), details: args.details };
+        args.output.print(&text::screen(&assessment, &args.out, options));
+    }
+    if args.output.format == Format::Json || args.output.style.quiet {
+        warn_about_full_recovery(&assessment.notes, usize::MAX);
     }
     match assessment.passes() {
         Some(true) => Ok(()),

@@ -25,7 +25,7 @@ use super::cache::CacheArgs;
 use super::campaign::Terminal;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
-use super::compare_targets::TargetArgs;
+use super::compare_targets::{TargetArgs, warn_about_full_recovery};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, compare_gate, screening};
 use crate::builtin;
@@ -336,15 +336,13 @@ fn report(
     inputs: &PageInputs,
     registry: &Registry,
 ) -> Outcome {
-    let Evaluation { comparison, summary, assessment, .. } = &results.evaluation;
-    if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
-        print_stderr(
-            "note: no workload verifies its writes, so the recommendation ignores data loss",
-        );
-    }
+    let Evaluation { comparison, assessment, .. } = &results.evaluation;
     let is_text_shown = args.output.format == Format::Text && !args.output.style.quiet;
     if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
+    }
+    if !is_text_shown {
+        warn_about_full_recovery(&results.notes, assessment.designs.len());
     }
 
     let document = &args.parts.labelled(results.json());
@@ -366,8 +364,7 @@ fn report(
             let options = TextOptions { paint: args.output.paint(), details: args.details };
             let has_gate = !args.fail_if_worse.is_empty();
             let folder = args.folder.out.display().to_string();
-            let paragraphs = results.screen(inputs, options, has_gate, &folder);
-            paragraphs.iter().for_each(|text| args.output.print(text));
+            args.output.print(&results.screen(inputs, options, has_gate, &folder));
         }
         Format::Json => args.output.print(&pretty(document)),
     }

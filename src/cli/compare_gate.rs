@@ -7,10 +7,11 @@ use hadr_campaign::summary::Summary;
 use hadr_core::engine::digest::hash;
 use hadr_report::ci::TestResult;
 use hadr_report::compare::{answer, figures};
+use hadr_report::evidence::Evidence;
 use hadr_report::hypothetical::label_result;
 use hadr_report::run::json::hex;
 use hadr_scenario::Vocabulary;
-use hadr_systems::warnings::HYPOTHETICAL_NOTE;
+use hadr_systems::notes::HYPOTHETICAL_NOTE;
 
 use super::campaign::was_interrupted;
 use super::common::print_stderr;
@@ -156,10 +157,10 @@ fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
             let misses = Vec::from_iter(misses).join(", ");
 
             let is_met = answer.is_met(class);
-            let firmness = if is_firm { "firm" } else { "provisional" };
+            let evidence = Evidence::of_answer(true, is_firm).word();
             let mut claim = match (pick, is_met) {
                 (Some(design), _) => {
-                    format!("{design} is the cheapest design that meets {goal} ({firmness})")
+                    format!("{design} is the cheapest design that meets {goal} ({evidence})")
                 }
                 (None, Some(true)) => format!("{goal} met by a {HYPOTHETICAL_NOTE}"),
                 (None, Some(false)) => format!("no design meets {goal}: {misses}"),

@@ -5,8 +5,11 @@ use hadr_campaign::assessment::{ClassTargets, Confidence, Targets};
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
+use hadr_report::notes::sentence;
+use hadr_systems::notes::{NoteKind, Notes};
 
 use super::Failure;
+use super::common::print_stderr;
 
 /// One value of `--rto` or `--rpo`.
 #[derive(Clone, Copy)]
@@ -139,4 +142,12 @@ pub(super) fn duration(text: &str) -> Result<SimDuration, String> {
 fn amount(text: &str) -> Result<f64, String> {
     let amount = text.replace('_', "").parse().ok().filter(|one| (0.0..=1e12).contains(one));
     amount.ok_or_else(|| "expected a number from 0 to 1e12, such as 50000".to_owned())
+}
+
+/// Earlier releases applied `--rto` to the full recovery, so a CI job that shows no text must still
+/// learn that its gate passes only at the service level.
+pub(super) fn warn_about_full_recovery(notes: &Notes, designs: usize) {
+    for note in notes.of_kind(NoteKind::FullRecovery).filter(|note| note.affects_answer) {
+        print_stderr(&format!("warning: {}", sentence(note, designs)));
+    }
 }

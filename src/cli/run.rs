@@ -9,6 +9,7 @@ use hadr_report::run_recovery::RunRecovery;
 use hadr_report::versions::Versions;
 use hadr_runner::{Watch, Watched};
 use hadr_scenario::Vocabulary;
+use hadr_systems::notes::Notes;
 
 use super::Outcome;
 use super::common::{Format, OutputArgs, warn_about_keys};
@@ -77,8 +78,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
     let recovery = (!scenario.is_architecture()).then(|| RunRecovery::of(&model, &simulated));
     let record = model.conclude(&scenario, &simulated, &registry);
-    let warnings = hadr_systems::warnings::warnings(&scenario, &registry);
-    let mut json = hadr_report::run::json::run_with_warnings(&record, &warnings);
+    let notes = Notes::of_scenario(&scenario, &registry);
+    let mut json = hadr_report::run::json::run(&record);
+    hadr_report::notes::write_to(&notes, &mut json);
     json["recovery"] = serde_json::json!(recovery);
     versions.write_to(&mut json);
     json["scenario_hash"] = hadr_report::run::json::hex(scenario.hash).into();
@@ -91,8 +93,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
                 details: args.details,
             };
             let phases = recovery.as_ref().map(RunRecovery::text).unwrap_or_default();
-            args.output
-                .print(&hadr_report::run::text::run_with(&record, &phases, &warnings, options));
+            args.output.print(&hadr_report::run::text::run_with(&record, &phases, &notes, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -110,7 +111,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         let charts = monitored.map(|all| hadr_report::run::metrics::charts(&all, naming));
         files.push((
             path.clone(),
-            hadr_report::run::page::page_with(&record, &warnings, trace, charts),
+            hadr_report::run::page::page_with(&record, &notes, trace, charts),
         ));
     }
     write_together(&files)?;

@@ -12,12 +12,13 @@ use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
 use hadr_report::command_line::{program, quoted};
-use hadr_report::hypothetical::Hypothetical;
+use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::HAZARDS;
 use hadr_scenario::internal::parse_hazards;
 use hadr_scenario::{Scenario, Vocabulary, serialize};
+use hadr_systems::notes::Notes;
 
 use super::campaign::{interrupt_flag, progress_bar};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
@@ -124,8 +125,8 @@ impl YearsArgs {
         done: &[Replication],
         registry: &Registry,
     ) -> Outcome {
-        let (vocabulary, hypothetical) =
-            (&Vocabulary::of(registry), Hypothetical::of(design, registry));
+        let vocabulary = &Vocabulary::of(registry);
+        let notes = Notes::of_scenario(design, registry);
         let estimate = estimate(exposures, done);
         let disaster = |run: &EpisodeRun| {
             let text = serialize::tables(&run.episode.faults(exposures), vocabulary).into_bytes();
@@ -140,8 +141,9 @@ impl YearsArgs {
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
         let simplest = estimate.whole.broken.iter().map(|broken| broken.simplest);
         let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
-        let json = hadr_report::years::json(&design.name, &estimate, &repeat);
-        let json = hadr_report::pretty(&self.parts.labelled(hypothetical.label_json(json)));
+        let mut json = hadr_report::years::json(&design.name, &estimate, &repeat);
+        notes::write_to(&notes, &mut json);
+        let json = hadr_report::pretty(&self.parts.labelled(json));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
         self.parts.clear_checkpoint();
@@ -149,8 +151,8 @@ impl YearsArgs {
             Format::Text => {
                 let page =
                     hadr_report::years::text(&design.name, &estimate, &repeat, self.output.paint());
-                self.output.print(&format!("{page}reproduce: {}", self.reproduce()));
-                hypothetical.warning(self.output.paint()).inspect(|line| self.output.print(line));
+                let notes = notes::screen(&notes, NoteStyle::complete(self.output.paint(), 1));
+                self.output.print(&format!("{page}{notes}reproduce: {}", self.reproduce()));
                 self.output
                     .print(&format!("written: {}/summary.json, episodes", self.out.display()));
             }

@@ -8,10 +8,12 @@ use hadr_campaign::internal::{Evaluator, Timelines, add_runs, assess_study, summ
 use hadr_campaign::precision::Sample;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::model::Registry;
+use hadr_report::compare::notes::of_assessment;
 use hadr_report::compare::results::CompareResults;
 use hadr_runner::Record;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Vocabulary};
+use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use super::availability::check_availability;
 use super::grid::{Design, Grid};
@@ -124,13 +126,15 @@ impl<'a> Driver<'a> {
             assessed.assessment.inject_command = Some(grid.inject_command(spec, &study.registry));
         }
         let evaluation = summarise(&study, &assessed);
-        let caveats = hadr_report::caveats::Caveats::of(
-            &grid.scenarios,
-            &evaluation.comparison,
-            &study.registry,
-        );
+        let mut notes = Notes::of_study(&study, &assessed);
+        notes.extend(of_assessment(&assessed.assessment));
+        let is_audited = evaluation.summary.cells.iter().any(|cell| cell.is_audited());
+        if assessed.assessment.recommendation.is_some() && !is_audited {
+            let text = "no workload verifies its writes, so the recommendation ignores data loss";
+            notes.extend([Note::new(NoteKind::Risk, text)]);
+        }
         Ok(CompareResults {
-            caveats,
+            notes,
             evaluation,
             mode: spec.mode.name(),
             modes: grid.modes(),

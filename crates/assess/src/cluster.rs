@@ -10,6 +10,7 @@ use hadr_scenario::model::{Rack, Site, Topology};
 use hadr_scenario::serialize::text;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};
 use hadr_systems::integration::Probe;
+use hadr_systems::notes::{Note, NoteKind};
 
 use crate::Error;
 use crate::inspection::Inspection;
@@ -87,10 +88,11 @@ impl<'a> Cluster<'a> {
     }
 
     /// What the figures assume, most important first.
-    pub(crate) fn assumptions(&self, simulated: &Scenario) -> Vec<String> {
+    pub(crate) fn assumptions(&self, simulated: &Scenario) -> Vec<Note> {
         let Inspection { source, scenario, .. } = self.inspection;
         let is_imported = source.import.is_some();
         let mut notes = Vec::new();
+        let minor = |text: String| Note::new(NoteKind::Assumption, text).affecting_answer(false);
         for (role, name) in WORKER_ROLES {
             let [all, some] = [scenario, simulated].map(|one| count(one, role));
             if some < all {
@@ -98,11 +100,13 @@ impl<'a> Cluster<'a> {
                     "datanode" => "and the share of degraded requests is scaled to all",
                     _ => "so the loss of one affects more requests than it really would",
                 };
-                notes.push(format!("{some} of {all} {name} are simulated, {effect}"));
+                let text = format!("{some} of {all} {name} are simulated, {effect}");
+                notes.push(minor(text).affecting_answer(role != "datanode"));
             }
         }
         notes.extend(super::failures::etcd_restart_s(&self.design()).map(|seconds| {
-            format!("a hung etcd member returns after {seconds} s, because of its liveness probe")
+            let cause = "because of its liveness probe";
+            minor(format!("a hung etcd member returns after {seconds} s, {cause}"))
         }));
         let design = self.design();
         let waits = |server| {
@@ -130,17 +134,22 @@ impl<'a> Cluster<'a> {
             ),
             (!scenario.is_architecture(), "the standard failures replace the scenario's faults"),
             (!scenario.objectives.is_empty(), "--rto and --rpo replace the scenario's objectives"),
-            (!self.probes.is_empty(), "the load is light, and clients use these files too"),
         ];
-        notes.extend(general.iter().filter(|(holds, _)| *holds).map(|(_, note)| note.to_string()));
+        let general = general.into_iter().filter(|(holds, _)| *holds);
+        notes.extend(general.map(|(_, text)| Note::new(NoteKind::Assumption, text)));
+        if !self.probes.is_empty() {
+            notes.push(minor("the load is light, and clients use these files too".to_owned()));
+        }
         let settings = &scenario.settings;
         if let Some(profile) = settings.families.get("hadoop").and_then(|layer| layer.profile)
             && is_imported
             && 0 < count(scenario, "namenode")
         {
-            notes.push(format!("defaults of {} (--profile)", profile.0));
+            notes.push(minor(format!("unset keys have the defaults of {} (--profile)", profile.0)));
         }
-        notes.extend(source.import.iter().flat_map(|import| import.imported.notes.clone()));
+        notes.extend(
+            source.import.iter().flat_map(|import| import.imported.notes.clone()).map(minor),
+        );
         notes
     }
 }

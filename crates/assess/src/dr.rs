@@ -15,6 +15,7 @@ use hadr_plan::estate::Configuration;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Scenario, load};
+use hadr_systems::notes::{Note, NoteKind, Notes};
 use serde::Serialize;
 
 use super::cluster::{Cluster, count};
@@ -68,6 +69,8 @@ pub struct DrStudy {
     /// The cluster's systems that the designs lack.
     pub untested: Vec<String>,
     pub assessment: Assessment,
+    #[serde(skip)]
+    pub(crate) notes: Notes,
 }
 
 impl DrStudy {
@@ -141,8 +144,13 @@ pub(crate) fn study(
     let others =
         others.into_iter().filter(|(role, _, is_untested)| *is_untested && 0 < count(own, role));
     untested.extend(others.map(|(_, name, _)| name.to_string()));
-    let mut assessment = compare(&designs, cluster, for_disasters(targets), simulator)?;
+    let (mut assessment, mut notes) =
+        compare(&designs, cluster, for_disasters(targets), simulator)?;
     add_untested_services(&mut assessment, &untested);
+    if !untested.is_empty() {
+        let text = format!("the DR designs do not cover {}", untested.join(", "));
+        notes.extend([Note::new(NoteKind::NotTested, text)]);
+    }
     Ok(DrStudy {
         given,
         stored_tb,
@@ -155,6 +163,7 @@ pub(crate) fn study(
         descriptions: DESIGNS.map(|(name, about)| (name.to_owned(), about.to_owned())).into(),
         untested,
         assessment,
+        notes,
     })
 }
 
@@ -189,7 +198,7 @@ fn compare(
     Cluster { inspection, vocabulary, .. }: &Cluster<'_>,
     targets: Targets,
     simulator: &Simulator<'_>,
-) -> Result<Assessment, Error> {
+) -> Result<(Assessment, Notes), Error> {
     let (mut disasters, mut cells, mut scenarios) = (Vec::new(), Vec::new(), Vec::new());
     for name in DISASTERS {
         let file = format!("builtin/disasters/sites/{name}.toml");
@@ -225,5 +234,7 @@ fn compare(
         registry: evaluator.registry.clone(),
         cache: evaluator.cache,
     };
-    Ok(assess_study(&study, evaluator, None, |_, _| Ok(()), Error::from)?.assessment)
+    let assessed = assess_study(&study, evaluator, None, |_, _| Ok(()), Error::from)?;
+    let notes = Notes::of_study(&study, &assessed);
+    Ok((assessed.assessment, notes))
 }

@@ -29,7 +29,7 @@ use hadr_check::internal::sole_servers;
 use hadr_check::{CheckReport, Severity};
 use hadr_scenario::Diagnostic;
 use hadr_systems::graph::{DependencyGraph, Impact};
-use hadr_systems::warnings::{Warning, hypothetical, warnings};
+use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_systems::{dependencies, graph};
 
 use self::advice::Advice;
@@ -68,8 +68,7 @@ pub struct ClusterAssessment<'a> {
     pub untested: Vec<String>,
     pub advice: Advice,
     pub dr: Option<DrStudy>,
-    pub assumptions: Vec<String>,
-    pub warnings: Vec<Warning>,
+    pub notes: Notes,
     pub seeds: Range<u64>,
     pub reproduce: String,
 }
@@ -123,27 +122,16 @@ pub fn assess<'a>(
     let classes = targets.named_classes().filter(|class| !is_tested(class));
     untested.extend(classes.map(|class| format!("{} failures", class.name())));
 
-    let mut caveats = Vec::from_iter(hypothetical(&scenario, &evaluator.registry));
-    caveats.extend(dr.iter().filter(|dr| !dr.untested.is_empty()).map(|dr| Warning {
-        kind: "not-tested",
-        message: format!("the DR designs do not cover {}", dr.untested.join(", ")),
-    }));
+    let mut notes = Notes::of_scenario(&scenario, &evaluator.registry);
+    notes.extend(outcomes.iter().flat_map(|outcome| outcome.notes.clone()));
     let sole = sole_servers(&cluster.design()).into_iter().map(|sole| sole.rule);
-    for rule in inspection.lost_by_import()?.into_iter().map(|finding| finding.rule).chain(sole) {
-        let message = format!("the figures assume that this is fixed: {}", rule.title);
-        let warning = Warning { kind: "simplification", message };
-        if !caveats.contains(&warning) {
-            caveats.push(warning);
-        }
-    }
-    let under = |one: &StandardFailure| scenario.with_disaster(&one.disaster, &cluster.vocabulary);
-    for warning in
-        failures.iter().flat_map(under).flat_map(|one| warnings(&one, &evaluator.registry))
-    {
-        if !caveats.contains(&warning) {
-            caveats.push(warning);
-        }
-    }
+    let unmodelled = inspection.lost_by_import()?.into_iter().map(|finding| finding.rule);
+    notes.extend(unmodelled.chain(sole).map(|rule| {
+        let text = format!("the figures assume that this is fixed: {}", rule.title);
+        Note::new(NoteKind::Simplification, text)
+    }));
+    notes.extend(dr.iter().flat_map(|study| study.notes.clone()));
+    notes.extend(cluster.assumptions(&scenario));
     Ok(ClusterAssessment {
         inspection,
         graph,
@@ -155,8 +143,7 @@ pub fn assess<'a>(
         untested,
         advice,
         dr,
-        assumptions: cluster.assumptions(&scenario),
-        warnings: caveats,
+        notes,
         seeds,
         reproduce,
     })

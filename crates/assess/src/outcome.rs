@@ -9,6 +9,7 @@ use hadr_campaign::internal::{
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
 use hadr_runner::internal::evidence;
 use hadr_runner::record::Record;
+use hadr_systems::notes::Notes;
 use serde::Serialize;
 
 use super::degradation::{Degraded, Scale};
@@ -50,6 +51,8 @@ pub struct Outcome {
     /// The roles of the daemons that a fault hit in some run.
     #[serde(skip)]
     pub(crate) roles_hit: BTreeSet<String>,
+    #[serde(skip)]
+    pub(crate) notes: Notes,
 }
 
 fn why_not_measured(records: &[Record], figures: &CellFigures) -> Option<String> {
@@ -84,16 +87,17 @@ impl Outcome {
             class: FailureClass::Host,
             samples: Samples::default(),
             roles_hit: BTreeSet::new(),
+            notes: Notes::default(),
         }
     }
 
-    pub(crate) fn of(case: &Case, targets: &Targets, scale: Scale) -> Outcome {
+    pub(crate) fn of(case: &Case, targets: &Targets, scale: Scale, notes: Notes) -> Outcome {
         let records = case.runs.records();
         let class = case.model.class();
         let roles_hit = case.roles_hit();
         let figures = CellFigures::of(case, targets);
         if let Some(reason) = why_not_measured(records, &figures) {
-            return Outcome { class, roles_hit, ..Outcome::not_measured(reason) };
+            return Outcome { class, roles_hit, notes, ..Outcome::not_measured(reason) };
         }
 
         let levels = || counted_runs(records).flat_map(|record| &evidence(record).services);
@@ -123,6 +127,7 @@ impl Outcome {
             class,
             samples: figures.samples,
             roles_hit,
+            notes,
         }
     }
 

@@ -8,6 +8,7 @@ use hadr_campaign::internal::{Case, Evaluator};
 use hadr_campaign::recovery::RecoveryModel;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
+use hadr_systems::notes::Notes;
 
 use super::degradation::Scale;
 use super::failures::StandardFailure;
@@ -52,7 +53,8 @@ impl Simulator<'_> {
 
         let outcomes = self.evaluator.each(step, cases.len(), |at| {
             let scale = Scale::of(self.whole_cluster, design, failures[at]);
-            Outcome::of(&cases[at], &self.targets, scale)
+            let notes = Notes::of_case(&cases[at], &failures[at].name, &self.targets, registry);
+            Outcome::of(&cases[at], &self.targets, scale, notes)
         });
         Ok(outcomes?)
     }

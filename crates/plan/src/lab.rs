@@ -12,6 +12,7 @@ use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
+use hadr_systems::notes::Notes;
 
 use crate::Disaster;
 use crate::arithmetic::COPY_INTERVALS;
@@ -126,19 +127,12 @@ impl<'a> Lab<'a> {
     ) -> Result<Vec<CellFigures>, PlanError> {
         let evaluator = &self.environment.evaluator;
         let design = self.design(part, &(part.volumes.clone() + &part.simulated))?;
-        let prices = &part.subject.estate.prices;
         let simulated: Rc<str> = part.simulated.as_str().into();
         let key = |disaster: Disaster| (simulated.clone(), disaster, seeds.start);
 
         let mut cases = Vec::new();
         for &name in disasters {
-            let disaster = &self.disasters[&name];
-            let scenario = design.with_disaster(disaster, &self.vocabulary);
-            let scenario = scenario
-                .map_err(|reason| PlanError::Settings(format!("{}: {reason}", design.name)))?;
-            let model = RecoveryModel::new(&design, &disaster.faults, prices, &evaluator.registry);
-            // An estate's targets apply at the service level.
-            let mut case = Case::new(Some(Arc::new(scenario)), model).without_full_recovery();
+            let mut case = self.case(part, &design, name)?;
             case.runs = self.runs.remove(&key(name)).unwrap_or_default();
             cases.push(case);
         }
@@ -151,6 +145,34 @@ impl<'a> Lab<'a> {
             evaluator.each(&step, cases.len(), |at| CellFigures::of(&cases[at], &targets))?;
         self.runs.extend(disasters.iter().zip(cases).map(|(name, case)| (key(*name), case.runs)));
         Ok(figures)
+    }
+
+    /// What qualifies the figures of an application whose runs began at `first_seed`.
+    pub(crate) fn notes(&self, part: &Part<'_>, first_seed: u64) -> Result<Notes, PlanError> {
+        let registry = &self.environment.evaluator.registry;
+        let design = self.design(part, &(part.volumes.clone() + &part.simulated))?;
+        // Without a target, no disaster is simulated.
+        let mut notes = Notes::of_scenario(&design, registry);
+        for name in part.computed.iter().map(|computed| computed.disaster) {
+            let mut case = self.case(part, &design, name)?;
+            case.runs = self.runs[&(part.simulated.as_str().into(), name, first_seed)].clone();
+            let disaster = &self.disasters[&name].name;
+            notes.extend(Notes::of_case(&case, disaster, &Targets::default(), registry));
+        }
+        Ok(notes.about(&part.subject.application.name))
+    }
+
+    /// A case without runs. The disaster must have been loaded.
+    fn case(&self, part: &Part<'_>, design: &Scenario, name: Disaster) -> Result<Case, PlanError> {
+        let disaster = &self.disasters[&name];
+        let scenario = design.with_disaster(disaster, &self.vocabulary);
+        let scenario =
+            scenario.map_err(|reason| PlanError::Settings(format!("{}: {reason}", design.name)))?;
+        let (prices, registry) =
+            (&part.subject.estate.prices, &self.environment.evaluator.registry);
+        let model = RecoveryModel::new(design, &disaster.faults, prices, registry);
+        // An estate's targets apply at the service level.
+        Ok(Case::new(Some(Arc::new(scenario)), model).without_full_recovery())
     }
 
     /// The service with the slowest writes from the main site, and their p99.

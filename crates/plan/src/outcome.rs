@@ -5,6 +5,7 @@ use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::cost::CostParts;
 use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
+use hadr_systems::notes::Notes;
 use serde::Serialize;
 
 use crate::design::{Systems, Timeouts};
@@ -35,6 +36,9 @@ pub struct Outcome {
     pub rejected: Vec<Rejection>,
     pub search: SearchSummary,
     pub assumptions: Assumptions,
+    /// From the runs of the plan. The report adds its risks.
+    #[serde(skip)]
+    pub notes: Notes,
 }
 
 #[derive(Clone, Debug, Serialize)]

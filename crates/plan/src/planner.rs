@@ -2,6 +2,7 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::internal::BATCH;
+use hadr_systems::notes::Notes;
 
 use crate::choice::{Candidate, Choice, Frame};
 use crate::conflicts::{explain, relax};
@@ -88,7 +89,7 @@ pub fn plan(
         Some(winner) => planner.savings(winner, environment)?,
         None => Vec::new(),
     };
-    Ok(planner.conclude(winner, &decided, &savings))
+    planner.conclude(winner, &decided, &savings)
 }
 
 impl Planner<'_> {
@@ -192,7 +193,12 @@ impl Planner<'_> {
     }
 
     /// `decided` has the lessons with which the winner was found.
-    fn conclude(&self, winner: Option<Winner>, decided: &Lessons, savings: &[Saving]) -> Outcome {
+    fn conclude(
+        &self,
+        winner: Option<Winner>,
+        decided: &Lessons,
+        savings: &[Saving],
+    ) -> Result<Outcome, PlanError> {
         let (estate, own) = (self.estate, self.estate.targets());
         let search = self.search(Evidence::All);
         let firm = Search::new(estate, &self.costs, decided, Evidence::Firm, self.timeouts);
@@ -206,16 +212,17 @@ impl Planner<'_> {
         let least_cost = possible.candidate.map(|candidate| candidate.annual_cost);
         let has_provisional_miss = self.rule.max_runs.is_none()
             && self.rejected.iter().any(|it| it.verdict == TargetVerdict::ProvisionallyMissed);
-        let plan = winner.map(|Winner { candidate, targets, results }| {
-            let finalist = Finalist::new(estate, &candidate, &targets, decided);
-            describe::plan(&Answer {
-                finalist: &finalist,
-                results: &results,
-                search: &search,
-                rule: &self.rule,
-                savings,
-            })
-        });
+        let first_fresh_seed = self.rule.fresh_seeds(0).start;
+        let mut notes = Notes::default();
+        let mut plan = None;
+        if let Some(Winner { candidate, targets, results }) = &winner {
+            let finalist = &Finalist::new(estate, candidate, targets, decided);
+            for part in &finalist.parts {
+                notes.extend(self.lab.notes(part, first_fresh_seed)?);
+            }
+            let answer = Answer { finalist, results, search: &search, rule: &self.rule, savings };
+            plan = Some(describe::plan(&answer));
+        }
         let is_decided = match &plan {
             Some(plan) if status == Status::Planned => {
                 plan.verdict == TargetVerdict::Met
@@ -228,7 +235,7 @@ impl Planner<'_> {
         let (designs, runs) = self.lab.totals();
         let (plan, closest_plan) =
             if status == Status::Planned { (plan, None) } else { (None, plan) };
-        Outcome {
+        Ok(Outcome {
             status,
             is_firm: is_decided && !has_provisional_miss,
             currency: estate.prices.currency.clone(),
@@ -241,10 +248,11 @@ impl Planner<'_> {
                 least_possible_cost: least_cost,
                 designs_simulated: designs,
                 runs,
-                first_fresh_seed: self.rule.fresh_seeds(0).start,
+                first_fresh_seed,
                 confidence: self.rule.confidence,
             },
             assumptions: describe::assumptions(estate),
-        }
+            notes,
+        })
     }
 }

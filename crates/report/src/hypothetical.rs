@@ -9,13 +9,13 @@ use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
-use hadr_systems::warnings::{HYPOTHETICAL, HYPOTHETICAL_NOTE};
-use serde_json::{Value, json};
+use hadr_systems::notes::HYPOTHETICAL_NOTE;
 
 use super::ci::TestResult;
 use super::format::paint::{Ink, Paint};
 
-const MARK: char = '†';
+pub(crate) const MARK: &str = "†";
+const HYPOTHETICAL: &str = "hypothetical";
 
 /// The hypothetical designs of a result, by name. Without any, the methods change nothing.
 #[derive(Default)]
@@ -54,12 +54,12 @@ impl Hypothetical {
     }
 
     /// The line that explains marked names.
-    pub fn footnote(&self, paint: Paint) -> Option<String> {
+    fn footnote(&self, paint: Paint) -> Option<String> {
         Some(paint.with(Ink::Doubt, &format!("{MARK} {}", self.note()?)))
     }
 
     fn mark<'a>(&self, names: impl Iterator<Item = &'a mut String>) {
-        names.filter(|name| self.0.contains(*name)).for_each(|name| name.push(MARK));
+        names.filter(|name| self.0.contains(*name)).for_each(|name| name.push_str(MARK));
     }
 
     pub fn marked_summary(&self, summary: &Summary) -> Summary {
@@ -79,14 +79,6 @@ impl Hypothetical {
         let verdicts = marked.recommendation.iter_mut().flat_map(|answer| &mut answer.designs);
         self.mark(verdicts.map(|verdict| &mut verdict.architecture));
         marked
-    }
-
-    /// Adds `warnings` to the JSON object of one design.
-    pub fn label_json(&self, mut document: Value) -> Value {
-        if let Some(note) = self.note() {
-            document["warnings"] = json!([{ "kind": HYPOTHETICAL, "message": note }]);
-        }
-        document
     }
 
     /// Labels the CI results of one design.

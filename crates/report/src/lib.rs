@@ -4,17 +4,18 @@
 #![expect(clippy::float_arithmetic, reason = "computes plot coordinates and percentages")]
 
 pub mod assess;
-pub mod caveats;
 pub mod check;
 pub mod ci;
 pub mod command_line;
 pub mod compare;
 mod compat;
+pub mod evidence;
 pub mod format;
 pub mod fuzz;
 pub mod hypothetical;
 pub(crate) mod jobs;
 mod machines;
+pub mod notes;
 pub mod plan;
 pub mod plan_stamp;
 pub mod plots;

@@ -5,14 +5,13 @@ use hadr_campaign::long_horizon::EpisodeRun;
 use hadr_campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
 use hadr_campaign::long_horizon::splitting::DEPTH_MAX;
 use hadr_runner::record::ServiceRecord;
-use hadr_text::rounded;
+use hadr_text::{plural, rounded};
 use serde_json::{Value, json};
 
 use super::compare::annual::percent;
 use super::format::columns::table;
 use super::format::decimal::seconds;
 use super::format::paint::{Ink, Paint};
-use super::run::text::plural;
 
 /// Returns the command that reproduces an episode.
 pub type Repeat<'a> = &'a dyn Fn(&EpisodeRun) -> String;

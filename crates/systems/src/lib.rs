@@ -10,13 +10,13 @@ pub mod graph;
 mod ineffective_settings;
 pub mod integration;
 pub mod known_bugs;
+pub mod notes;
 mod server_state;
 mod session_timeouts;
 pub mod simplifications;
 #[cfg(test)]
 mod tests;
 pub mod tuning;
-pub mod warnings;
 
 use hadr_check::{CheckReport, Design, Family};
 use hadr_core::model::System;

@@ -23,6 +23,7 @@ use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
+use hadr_systems::notes::Notes;
 
 use self::results::Results;
 use super::campaign::interrupt_flag;
@@ -458,8 +459,9 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         }
         false => None,
     };
+    let notes = Notes::of_scenario(&design.read(&[])?, &design.registry);
     let results =
-        Results { design: &design, searched, findings, stored, inconclusive, hypothetical };
+        Results { design: &design, searched, findings, stored, inconclusive, hypothetical, notes };
     results.print(&args.output);
     let saved = args.save_unminimised(&design, &results.searched.report);
     let accepted = args.accept_findings(&results.findings, results.searched.report.runs);

@@ -10,8 +10,10 @@ use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;
 use hadr_report::fuzz::causes;
 use hadr_report::hypothetical::Hypothetical;
-use hadr_report::run::text::plural;
+use hadr_report::notes::{self, NoteStyle};
 use hadr_scenario::Scenario;
+use hadr_systems::notes::Notes;
+use hadr_text::plural;
 
 use super::FuzzArgs;
 use crate::cli::common::{Format, OutputArgs, print_stderr};
@@ -33,6 +35,7 @@ pub(super) struct Results<'a> {
     pub(super) stored: Vec<Stored>,
     pub(super) inconclusive: Option<&'static str>,
     pub(super) hypothetical: Hypothetical,
+    pub(super) notes: Notes,
 }
 
 impl Results<'_> {
@@ -54,6 +57,7 @@ impl Results<'_> {
         };
         page += &hadr_report::fuzz::runbook::text(&design.step_coverage(&searched.report));
         page += &causes::accepted_text(&design.acceptance(searched));
+        page += &notes::screen(&self.notes, NoteStyle::complete(paint, 1));
         page += &match self.failures() {
             0 => {
                 let doubt = self.inconclusive.map_or("", |_| ", but the campaign is inconclusive");
@@ -62,7 +66,6 @@ impl Results<'_> {
             count => format!("failed: {}\n", plural(count as u64, "finding")),
         };
         output.print(&page);
-        self.hypothetical.warning(paint).inspect(|line| output.print(line));
     }
 
     fn print_finding(
@@ -120,7 +123,8 @@ impl Results<'_> {
         let mut json = hadr_report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
         causes::extend_json(&mut json, &self.design.acceptance(&self.searched), &self.findings);
         hadr_report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
-        self.hypothetical.label_json(json)
+        notes::write_to(&self.notes, &mut json);
+        json
     }
 
     /// Writes the CI reports. `saved` is the outcome of writing the campaign's other files.

@@ -10,8 +10,8 @@ use hadr_core::model::Registry;
 use hadr_report::ci::TestResult;
 use hadr_report::command_line::{flag_values, unquoted};
 use hadr_report::run::json::hex;
-use hadr_report::run::text::plural;
 use hadr_scenario::syntax::plain_text::printable;
+use hadr_text::plural;
 use serde_json::{Value, json};
 
 use crate::cli::common::{Format, print_stderr};

@@ -176,3 +176,14 @@ impl CellFigures {
 pub fn is_loss(rpo: Figure) -> bool {
     rpo != Figure::UNKNOWN && !rpo.meets(Seconds::default())
 }
+
+/// The time to full recovery, if the RTO target holds at the service level but not for that time.
+pub fn full_recovery_miss(case: &Case, targets: &Targets) -> Option<Figure> {
+    let target = targets.rto(case.model.class()).filter(|_| !targets.full_recovery)?;
+    let sample =
+        |is_full_recovery| Estimated::new(case, &case.model, is_full_recovery).samples().rto;
+    let is_met =
+        |sample: &Sample| sample.verdict(target, targets.confidence).is_met() == Some(true);
+    let strict = sample(true);
+    (!is_met(&strict) && is_met(&sample(false))).then(|| strict.tail(targets.confidence))
+}

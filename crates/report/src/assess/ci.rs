@@ -3,7 +3,7 @@
 use hadr_assess::ClusterAssessment;
 use hadr_check::{CheckReport, Severity};
 use hadr_import::fingerprint;
-use hadr_systems::warnings::HYPOTHETICAL;
+use hadr_systems::notes::NoteKind;
 use serde_json::Value;
 
 use super::{dr, wording};
@@ -53,7 +53,7 @@ pub fn results(
     if let Some(study) = &assessment.dr {
         results.push(result("DR designs", study.passes(), dr::conclusion(study)));
     }
-    if assessment.warnings.iter().any(|warning| warning.kind == HYPOTHETICAL) {
+    if assessment.notes.of_kind(NoteKind::Hypothetical).next().is_some() {
         results.iter_mut().for_each(label_result);
     }
     let (mut log, measured) = (check::json::sarif(risks), sarif(&results));

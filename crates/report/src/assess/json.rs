@@ -1,10 +1,11 @@
 //! Renders `hadr.assess/1`.
 
 use hadr_assess::ClusterAssessment;
+use hadr_systems::notes::NoteKind;
 use serde_json::{Value, json};
 
-use super::leftovers;
-use crate::check;
+use super::{leftovers, wording};
+use crate::{check, notes};
 
 pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     let ClusterAssessment { advice, targets, impacts, seeds, .. } = assessment;
@@ -29,7 +30,8 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     });
     let points = impacts.iter().filter(|impact| impact.is_single_point());
     let import = assessment.inspection.source.import.as_ref();
-    json!({
+    let assumptions = assessment.notes.of_kind(NoteKind::Assumption).map(|note| &note.text);
+    let mut document = json!({
         "schema": "hadr.assess/1",
         "assessed": title,
         "files": import.map(|import| &import.used),
@@ -60,8 +62,11 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
             "rejected": advice.rejected,
         },
         "dr": assessment.dr,
-        "assumptions": assessment.assumptions,
-        "warnings": assessment.warnings,
+        "assumptions": Vec::from_iter(assumptions),
+        "evidence": wording::evidence(&assessment.outcomes, targets),
         "reproduce": assessment.reproduce,
-    })
+    });
+    notes::write_to(&assessment.notes, &mut document);
+    check::coverage::write_to(&assessment.inspection.source.coverage(), &mut document);
+    document
 }

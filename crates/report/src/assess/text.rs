@@ -14,6 +14,8 @@ use crate::check::text::label;
 use crate::compare::figures::{WIDTH, figure, level, paragraph};
 use crate::format::columns::table;
 use crate::format::paint::{Ink, Paint};
+use crate::notes::{self, NoteStyle};
+use crate::run::text::TextOptions;
 
 /// Without the DR designs.
 const LINES: usize = 42;
@@ -45,30 +47,35 @@ struct Screen<'a> {
     lines: Vec<String>,
 }
 
-pub fn screen(assessment: &ClusterAssessment<'_>, out: &Path, paint: Paint) -> String {
+pub fn screen(
+    assessment: &ClusterAssessment<'_>,
+    out: &Path,
+    TextOptions { paint, details }: TextOptions,
+) -> String {
     let racks = &placement::racks(assessment);
     let render = |limits| {
         let mut screen = Screen { assessment, limits, paint, lines: Vec::new() };
-        screen.footer(out);
-        let footer = std::mem::take(&mut screen.lines);
+        screen.footer(out, false);
+        let footer_lines = std::mem::take(&mut screen.lines).len();
         screen.wrap(Some(Ink::Strong), "", &wording::headline(assessment));
         screen.cluster(racks);
         screen.risks();
         screen.failures();
         screen.changes();
-        (screen, footer)
+        (screen, footer_lines)
     };
-    let (mut screen, mut footer) = render(SHORTEST);
+    let (mut screen, footer_lines) = render(SHORTEST);
     for grow in GROWTH.repeat(LINES / 2) {
         let mut limits = screen.limits;
         grow(&mut limits);
-        let (longer, end) = render(limits);
-        if longer.lines.len() + end.len() <= LINES {
-            (screen, footer) = (longer, end);
+        let (longer, _) = render(limits);
+        if longer.lines.len() + footer_lines <= LINES {
+            screen = longer;
         }
     }
     screen.dr();
-    [screen.lines, footer].concat().join("\n")
+    screen.footer(out, details);
+    screen.lines.join("\n")
 }
 
 fn clipped(text: &str, width: usize) -> String {
@@ -222,7 +229,7 @@ impl Screen<'_> {
         self.failure_notes();
     }
 
-    /// The first failure that is unknown, stays down or stays slow, and the most degraded ones.
+    /// The first failure that is unknown or stays down, and the most degraded ones.
     fn failure_notes(&mut self) {
         let ClusterAssessment { failures, outcomes, targets, .. } = self.assessment;
         let all = || failures.iter().map(|failure| &failure.name).zip(outcomes);
@@ -233,12 +240,9 @@ impl Screen<'_> {
         let waiting = waiting.filter_map(|(name, outcome)| {
             Some(format!("{name}: {}", outcome.waiting_for.first()?))
         });
-        let slow = all().filter_map(|(name, one)| Some(format!("{name}: {}", wording::slow(one)?)));
-        for (prefix, notes) in [
-            ("  unknown: ", Vec::from_iter(unknown)),
-            ("  waiting: ", waiting.collect()),
-            ("  slow: ", slow.collect()),
-        ] {
+        for (prefix, notes) in
+            [("  unknown: ", Vec::from_iter(unknown)), ("  waiting: ", waiting.collect())]
+        {
             if let [first, others @ ..] = &notes[..] {
                 let more =
                     (!others.is_empty()).then(|| format!(" (+{} in the report)", others.len()));
@@ -268,7 +272,8 @@ impl Screen<'_> {
             self.wrap(None, "  ", &wording::no_changes(self.assessment));
         } else {
             let part = shown(self.limits.edits, edits.len());
-            self.heading(&format!("4. What to change, confirmed on fresh seeds{part}"));
+            let evidence = wording::advice_evidence(self.assessment);
+            self.heading(&format!("4. What to change, {evidence}{part}"));
         }
         self.table(&Vec::from_iter(edits.iter().take(self.limits.edits).map(|edit| {
             let from = if edit.from.is_empty() { "unset" } else { &edit.from };
@@ -330,28 +335,12 @@ impl Screen<'_> {
         self.wrap(None, "  ", &dr::conclusion(study));
     }
 
-    fn footer(&mut self, out: &Path) {
-        let ClusterAssessment { assumptions, warnings, advice, .. } = self.assessment;
-        let limit = self.limits.notes;
-        let more = |count: usize| match count.saturating_sub(limit) {
-            0 => String::new(),
-            more => format!(" (+{more} in the report)"),
-        };
+    fn footer(&mut self, out: &Path, details: bool) {
+        let ClusterAssessment { notes, advice, .. } = self.assessment;
+        // A note that names no design concerns the cluster, so the DR designs are always named.
+        let style = NoteStyle::with_page(self.paint, usize::MAX, details);
+        self.lines.extend(notes::screen(notes, style).lines().map(str::to_owned));
         self.line(None, "");
-        if !assumptions.is_empty() {
-            let text = assumptions[..assumptions.len().min(limit)].join("; ");
-            self.wrap(None, "assumed: ", &(text + &more(assumptions.len())));
-        }
-        let (untested, warnings): (Vec<_>, Vec<_>) =
-            warnings.iter().partition(|one| one.kind == hadr_systems::warnings::NOT_MODELLED);
-        for warning in untested {
-            self.wrap(Some(Ink::Doubt), "warning: ", &warning.message);
-        }
-        if !warnings.is_empty() {
-            let first = warnings.iter().take(limit).map(|one| clipped(&one.message, 150));
-            let text = Vec::from_iter(first).join("; ") + &more(warnings.len());
-            self.wrap(Some(Ink::Doubt), "warning: ", &text);
-        }
         // Paths and commands are never shortened, so that they can be copied.
         let fragments =
             if advice.changes.is_empty() { "" } else { " (fragments to paste: changes/)" };

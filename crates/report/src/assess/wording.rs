@@ -9,9 +9,11 @@ use hadr_campaign::assessment::Targets;
 use hadr_check::internal::{Mistake, count_mistakes};
 use hadr_check::{Finding, Severity};
 use hadr_systems::graph::{Impact, Kind};
+use hadr_text::plural;
 
 use crate::check::coverage;
 use crate::compare::figures::{figure, targets, time};
+use crate::evidence::Evidence;
 use crate::service_level::share_text;
 
 pub(super) const REPAIR_NOTE: &str =
@@ -72,7 +74,7 @@ pub(super) fn degraded(found: &Degraded) -> String {
     format!("{share} of {} takes {} longer, {duration}", found.service, time(found.added_delay_s))
 }
 
-/// The services that work again but stay slow.
+/// The services that answer, but too slowly until the repair.
 pub(super) fn slow(outcome: &Outcome) -> Option<String> {
     let wait = outcome.slow_until_repair_s.values().max()?;
     let services = some(&Vec::from_iter(outcome.slow_until_repair_s.keys()), 3);
@@ -236,6 +238,25 @@ pub(super) fn remaining(assessment: &ClusterAssessment<'_>) -> Option<String> {
     let names = Vec::from_iter(open.map(|(_, failure)| &failure.name));
 
     (!names.is_empty()).then(|| format!("Not solved by tuning: {}", some(&names, 3)))
+}
+
+/// Of the verdict on the targets. `None` if no failure has a target.
+pub(super) fn evidence(outcomes: &[Outcome], targets: &Targets) -> Option<Evidence> {
+    let covered = outcomes.iter().filter(|outcome| targets.cover(outcome.class));
+    Evidence::of(covered.map(|outcome| outcome.verdict(targets)))
+}
+
+/// How far the figures with the changes can be trusted. Only a target can be confirmed.
+pub(super) fn advice_evidence(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { advice, targets, seeds, .. } = assessment;
+    let runs = seeds.end - seeds.start;
+    let tested = format!("tested on {}", plural(runs, "fresh seed"));
+    let is_too_few = runs < targets.confidence.runs_needed() as u64;
+    match evidence(&advice.after, targets) {
+        _ if is_too_few => format!("{tested} (provisional)"),
+        Some(evidence) => format!("{tested} ({})", evidence.word()),
+        None => tested,
+    }
 }
 
 pub(super) fn seeds(seeds: &std::ops::Range<u64>) -> String {

@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_assess::inspection::Inspection;
 use hadr_import::{PathImport, name_list};
-use hadr_text::{WIDTH, wrap};
-
-use crate::run::text::plural;
+use hadr_text::{WIDTH, plural, wrap};
 
 /// Leaves room for the other rows on a screen of 24 lines.
 const NOTE_LINES_MAX: usize = 11;

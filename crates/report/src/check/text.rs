@@ -4,10 +4,9 @@
 use hadr_check::cut_sets::Cut;
 use hadr_check::internal::{Mistake, count_mistakes, mistakes};
 use hadr_check::{CheckReport, Finding, Goal, Proof, Severity};
-use hadr_text::{WIDTH, wrap};
+use hadr_text::{WIDTH, plural, wrap};
 
 use crate::format::paint::{Ink, Paint};
-use crate::run::text::plural;
 
 /// The column at which text starts after a label.
 const INDENT: usize = 11;

@@ -3,15 +3,25 @@
 use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
 use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::FailureClass;
+use hadr_text::plural;
 
 use super::figures::{self, figure, grouped_by_text};
-use crate::run::text::plural;
+use crate::evidence::{Evidence, rule, too_few_runs};
 
 /// The design that the answer puts forward, for all classes or for some.
 pub(super) fn named_design(answer: &Answer) -> Option<&String> {
     let for_others = answer.for_other_classes.as_ref().and_then(|others| others.design.as_ref());
     let fallback = answer.for_tested_services.as_ref().or(answer.closest.as_ref());
     answer.design.as_ref().or(for_others).or(fallback)
+}
+
+/// That no design meets the targets is confirmed once every design is shown to miss one.
+pub(super) fn evidence(answer: &Answer) -> Evidence {
+    let is_certain = match answer.design {
+        Some(_) => answer.firm,
+        None => answer.designs.iter().all(|design| !design.verdict.is_provisional()),
+    };
+    Evidence::of_answer(answer.is_met(None).is_some(), is_certain)
 }
 
 pub fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<String> {
@@ -28,7 +38,7 @@ pub fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<String> {
 
     let mut sentences = vec![match (&answer.design, answer.is_met(None)) {
         (Some(design), _) if answer.max_runs.is_some() && !answer.firm => {
-            format!("No firm recommendation. {design} is the cheapest {noun} shown to meet {goal}.")
+            format!("Provisional: {design} is the cheapest {noun} shown to meet {goal}.")
         }
         (Some(design), _) => {
             format!("Recommended: {design}, the cheapest {noun} that meets {goal}.")
@@ -88,7 +98,7 @@ fn fallback(assessment: &Assessment, answer: &Answer) -> Vec<String> {
     sentences
 }
 
-/// Whether the choice of `design`, or of none, is firm.
+/// Whether the choice of `design`, or of none, is confirmed.
 fn confidence(
     assessment: &Assessment,
     answer: &Answer,
@@ -99,19 +109,15 @@ fn confidence(
     if !targets.are_set() {
         return Vec::new();
     }
-    let rule = format!(
-        "the targets hold in {} % of the runs of each disaster, at {} % confidence",
-        targets.confidence.share_percent(),
-        targets.confidence.level_percent()
-    );
+    let rule = rule(targets.confidence);
 
     let chosen = design.and_then(|design| verdict_of(answer, design));
     let mut sentences = Vec::from_iter(chosen.map(|chosen| {
         let open = chosen.unconfirmed.iter().filter(|miss| counts(answer, miss.class));
         match open.map(|miss| miss.runs).min() {
-            Some(runs) => format!("Provisional: {} cannot show that {rule}.", plural(runs, "run")),
+            Some(runs) => too_few_runs(runs, targets.confidence),
             None if contenders.is_empty() => {
-                format!("Firm: {rule}, and every cheaper design misses.")
+                format!("Confirmed: {rule}, and every cheaper design misses.")
             }
             None => format!("For it, {rule}."),
         }

@@ -1,8 +1,6 @@
 //! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
 
-use std::collections::BTreeSet;
-
-use hadr_campaign::assessment::{Assessment, CellStatus, ClassFigures, DesignAssessment};
+use hadr_campaign::assessment::{Assessment, ClassFigures, DesignAssessment};
 use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::Summary;
@@ -10,10 +8,10 @@ use hadr_text::wrap_name;
 
 use super::conclusion::{headline, reasons, section};
 use super::decision::grouped;
-use super::figures::{WIDTH, figure, level, ms, paragraph, redone_writes, sum, time};
+use super::figures::{WIDTH, figure, ms, paragraph, redone_writes, sum, time};
 use super::text::write_line;
 use crate::format::paint::{Ink, Paint};
-use crate::run::text::{TextOptions, plural};
+use crate::run::text::TextOptions;
 
 /// Two heading lines and each design's entry.
 type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
@@ -41,7 +39,7 @@ pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOp
         if options.details || assessment.sensitivity.is_empty() {
             page.push('\n');
         }
-        page.push_str(&paragraph("", &legend(assessment, summary)));
+        page.push_str(&paragraph("", &run_count(assessment, summary)));
     }
     page
 }
@@ -103,7 +101,7 @@ pub(super) fn designs(
             let seen = design.split_brain.first().map(|risk| Grade::of(risk.grade).name());
             design.classes.first().map(|_| seen.unwrap_or("none seen").to_owned())
         }),
-        (["uptime*", "%"], &|design| {
+        (["uptime", "%"], &|design| {
             let ppm = design.headline.availability_ppm?.min(999_999);
             Some(format!("{}.{:04}", ppm / 10_000, ppm % 10_000))
         }),
@@ -120,46 +118,7 @@ pub(super) fn designs(
         }),
     ];
     let requests = if has_request_table { requests(assessment, paint) } else { String::new() };
-    table(assessment, &columns, paint) + &notes(assessment) + &requests
-}
-
-/// What the RTO and uptime columns count.
-fn notes(assessment: &Assessment) -> String {
-    if assessment.no_fault_injected {
-        return String::new();
-    }
-    let mut notes = paragraph("", &level(&assessment.targets));
-    let known = assessment.designs.iter().filter(|one| one.headline.availability_ppm.is_some());
-    if let Some(best) = known.max_by_key(|design| design.headline.availability_ppm) {
-        let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto).is_some());
-        let count = BTreeSet::from_iter(rated.map(|cell| &cell.disaster)).len();
-        let cause = best.main_downtime_cause.as_ref().filter(|_| 1 < count);
-        let text = format!(
-            "Counts only the {} tested{}.",
-            plural(count, "disaster"),
-            cause.map(|name| format!("; the best figure is limited by {name}")).unwrap_or_default()
-        );
-        notes.push_str(&paragraph("* ", &(text + &reload_note(assessment))));
-    }
-    notes
-}
-
-/// A reload can be faster than a restore, so a design that loses its data can have more uptime.
-fn reload_note(assessment: &Assessment) -> String {
-    let loses_all = |design: &&DesignAssessment| {
-        design.classes.iter().any(|class| class.rpo == Figure::PERMANENT)
-    };
-    let (losing, keeping): (Vec<_>, Vec<_>) = assessment.designs.iter().partition(loses_all);
-    let lowest = keeping.iter().filter_map(|design| design.headline.availability_ppm).min();
-    let ahead =
-        losing.iter().filter(|it| lowest.is_some() && lowest < it.headline.availability_ppm);
-    let names = Vec::from_iter(ahead.map(|design| design.architecture.as_str())).join(", ");
-    match names.is_empty() {
-        true => names,
-        false => {
-            format!(" For {names}, it assumes that lost data can be reloaded from its sources.")
-        }
-    }
+    table(assessment, &columns, paint) + &requests
 }
 
 /// The latency and messages of each design's first service that writes, and first that reads.
@@ -177,67 +136,18 @@ fn requests(assessment: &Assessment, paint: Paint) -> String {
     table(assessment, &columns, paint)
 }
 
-fn legend(assessment: &Assessment, summary: &Summary) -> String {
-    let designs = || assessment.designs.iter();
-    let mut volumes = Vec::from_iter(designs().map(|one| (one.stored_tb, one.changed_tb_per_day)));
-    volumes.dedup();
-    let volumes = match volumes[..] {
-        [(stored, changed)] => format!("{stored} TB, changing by {changed} TB a day"),
-        _ => "each design's own data volume".to_owned(),
-    };
+/// The number of runs on which the figures rest.
+fn run_count(assessment: &Assessment, summary: &Summary) -> String {
     let runs = summary.fewest_runs();
-    let limit = assessment.recommendation.as_ref().and_then(|answer| answer.max_runs);
-    let mut text = format!(
-        "{} per case{}. {}RPO is the worst run. Restores assume {volumes}.",
-        super::text::run_range(runs, summary.runs),
-        match limit {
-            Some(limit) => format!(" (--max-runs {limit})"),
-            None if runs < 10 => " (too few to rely on)".to_owned(),
-            None => String::new(),
-        },
-        if assessment.targets.full_recovery { "" } else { "RTO sums the interruptions. " }
-    );
-
-    let named = assessment.recommendation.as_ref().and_then(super::answer::named_design);
-    let shown = designs().filter(|design| named.is_none_or(|name| *name == design.architecture));
-    let times = BTreeSet::from_iter(shown.filter_map(|design| design.protected_again));
-    let (known, open): (Vec<_>, Vec<_>) = times.into_iter().partition(|time| time.s.is_some());
-    let mut range =
-        Vec::from_iter(known.first().into_iter().chain(known.last()).copied().map(figure));
-    range.dedup();
-    if !range.is_empty() {
-        text.push_str(&format!(" Data is protected again after {}.", range.join(" to ")));
-    }
-    if let Some(&worst) = open.last() {
-        let scope = if known.is_empty() { "The" } else { "In some designs, the" };
-        text.push_str(&format!(" {scope} time to restore protection is {}.", figure(worst)));
-    }
-
-    let cells = &assessment.cells;
-    let delays = cells.iter().filter_map(|cell| Some((&cell.disaster, cell.detection_delay_s?)));
-    for (disaster, delay) in BTreeSet::from_iter(delays) {
-        text.push_str(&format!(" Under {disaster}, detection takes {}.", redone_writes(delay)));
-    }
-    if let untested @ 1.. = cells.iter().filter(|cell| cell.status != CellStatus::Assessed).count()
-    {
-        let all = cells.len();
-        text.push_str(&format!(" Not applicable or not injected: {untested} of {all} cases."));
-    }
-    let mut probes = designs().filter_map(|design| design.write_latency.first());
-    if let Some(first) = probes.next()
-        && probes.any(|other| other.service != first.service)
-    {
-        text.push_str(" The write latencies are of different services.");
-    }
-    if designs().any(|design| {
-        design.split_brain.first().is_some_and(|risk| Grade::of(risk.grade) == Grade::DualActive)
-    }) {
-        text.push_str(" Dual active: no harm to the clients tested.");
-    }
-    if designs().any(|design| design.headline.tier.is_some()) {
-        text.push_str(" Tiers: GB/T 20988-2007 (superseded), with hadr's own thresholds.");
-    }
-    text
+    let remark = match assessment.recommendation.as_ref().and_then(|answer| answer.max_runs) {
+        Some(limit) => format!(" (--max-runs {limit})"),
+        None if runs < 10 => " (too few to rely on)".to_owned(),
+        None => String::new(),
+    };
+    format!(
+        "The figures come from {} per case{remark}.",
+        super::text::run_range(runs, summary.runs)
+    )
 }
 
 /// The RTO and RPO of each cell that has computed phases or permanent loss.

@@ -51,7 +51,7 @@ fn verdicts(
 ) -> String {
     let picks = answer.by_class.iter().map(|pick| {
         let design = match (&pick.design, answer.is_met(Some(pick.class))) {
-            (Some(design), _) if has_targets && !pick.firm => format!("{design} (not firm)"),
+            (Some(design), _) if has_targets && !pick.firm => format!("{design} (provisional)"),
             (Some(design), _) => design.clone(),
             (None, None) => "undecided".to_owned(),
             (None, Some(_)) => "none".to_owned(),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use hadr_campaign::Evaluation;
 use hadr_campaign::assessment::Assessment;
-use hadr_campaign::compare::Comparison;
+use hadr_campaign::compare::{Cell, Comparison};
 use hadr_campaign::decision::Decision;
 use hadr_campaign::level::level;
 use hadr_campaign::recovery::Figure;
@@ -16,10 +16,11 @@ use hadr_campaign::summary::{
 };
 use hadr_campaign::year::Year;
 use hadr_core::engine::time::SimDuration;
+use hadr_systems::notes::harms;
 use serde_json::{Map, Value, json};
 
 use crate::format::decimal::{maybe, ratio, seconds, signed};
-use crate::run::json::hex;
+use crate::run::json::{destroyed, hex};
 
 /// `summary.json`: the statistics and their assessment.
 pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
@@ -73,6 +74,32 @@ pub fn with_modes(mut document: Value, requested: &str, cells: &[Option<String>]
         document["cells"][at]["mode"] = json!(mode);
     }
     document
+}
+
+/// Adds `destroyed_data` and `jobs` to the `summary.json` of a comparison or sweep.
+pub(crate) fn write_harms_to(comparison: &Comparison, document: &mut Value) {
+    let (mut lost, mut jobs) = (Vec::new(), Vec::new());
+    for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
+        let entry = |runs: usize, of: usize| {
+            let Cell { architecture, disaster, .. } = cell;
+            json!({ "architecture": architecture, "disaster": disaster, "runs": runs, "of": of })
+        };
+        for loss in harms::losses(records) {
+            let mut entry = entry(loss.runs, records.len());
+            entry["worst"] = destroyed(&loss.worst);
+            entry["seed"] = loss.seed.into();
+            lost.push(entry);
+        }
+        if let Some(harm) = harms::jobs(records) {
+            let mut entry = entry(harm.runs, harm.of);
+            entry["max"] = crate::jobs::json(harm.max);
+            jobs.push(entry);
+        }
+    }
+    document["destroyed_data"] = lost.into();
+    if !jobs.is_empty() {
+        document["jobs"] = jobs.into();
+    }
 }
 
 pub(crate) const fn finite(rto: Rto) -> Option<SimDuration> {

@@ -9,6 +9,7 @@ pub(super) mod decision;
 pub mod figures;
 mod impact;
 pub mod json;
+pub mod notes;
 pub mod overview;
 pub mod page;
 mod phase_columns;

@@ -4,21 +4,23 @@ use hadr_campaign::Evaluation;
 use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
-use serde_json::Value;
+use hadr_systems::notes::Notes;
+use serde_json::{Value, json};
 
 use super::page::{self, Language, Screened, Source};
 use super::runs_csv::{Labels, labelled_runs};
 use super::text::{self, Assessed};
 use super::{json, planes};
-use crate::caveats::Caveats;
+use crate::evidence::Evidence;
 use crate::hypothetical::Hypothetical;
+use crate::notes::{self, NoteStyle};
 use crate::run::text::TextOptions;
 use crate::{plots, pretty};
 
 /// A finished comparison.
 pub struct CompareResults {
     pub evaluation: Evaluation,
-    pub caveats: Caveats,
+    pub notes: Notes,
     /// The value of `--mode`.
     pub mode: String,
     /// By cell, the mode in which it ran.
@@ -54,7 +56,18 @@ impl CompareResults {
     /// The content of `summary.json`.
     pub fn json(&self) -> Value {
         let document = json::of_evaluation(&self.evaluation);
-        self.caveats.add_to(json::with_modes(document, &self.mode, &self.modes))
+        let mut document = json::with_modes(document, &self.mode, &self.modes);
+        json::write_harms_to(&self.evaluation.comparison, &mut document);
+        notes::write_to(&self.notes, &mut document);
+        document["evidence"] = json!(self.evidence());
+        document
+    }
+
+    /// `None` without targets.
+    fn evidence(&self) -> Option<Evidence> {
+        let assessment = &self.evaluation.assessment;
+        let answer = assessment.recommendation.as_ref().filter(|_| assessment.targets.are_set())?;
+        Some(super::answer::evidence(answer))
     }
 
     /// Each path within the output folder, and its content.
@@ -97,14 +110,14 @@ impl CompareResults {
         files
     }
 
-    /// The paragraphs for the terminal. A gate against a baseline needs all tables.
+    /// The text for the terminal. A gate against a baseline needs all tables.
     pub fn screen(
         &self,
         inputs: &PageInputs,
         options: TextOptions,
         has_gate: bool,
         folder: &str,
-    ) -> Vec<String> {
+    ) -> String {
         let Evaluation { comparison, summary, assessment, service_summary, .. } = &self.evaluation;
         let may_abridge = !options.details && !has_gate;
         let is_by_plane = may_abridge && !planes::rows(assessment).is_empty();
@@ -115,24 +128,23 @@ impl CompareResults {
         let assessment = &hypothetical.marked_assessment(assessment);
         let assessed = Assessed { assessment, headline: &hypothetical.marked_summary(headline) };
         let marked = &hypothetical.marked_summary(summary);
-        let mut paragraphs = vec![if is_by_plane {
-            text::systems((marked, &inputs.designs), assessed, options, &self.reproduce)
+        let mut page = if is_by_plane {
+            text::systems((marked, &inputs.designs), assessed, options)
         } else if is_brief {
-            text::one_screen(marked, assessment, options, &self.reproduce)
+            text::one_screen(marked, assessment, options)
         } else {
-            let digest = comparison.digest_of_digests();
-            text::full((marked, &inputs.designs), Some(assessed), options, digest, &self.reproduce)
-        }];
+            text::full((marked, &inputs.designs), Some(assessed), options)
+        };
 
-        paragraphs.extend(hypothetical.footnote(options.paint));
-        paragraphs.extend(match is_brief {
-            true => self.caveats.clone().brief_paragraphs(options.paint),
-            false => self.caveats.paragraphs(options.paint),
-        });
+        let style = NoteStyle::with_page(options.paint, assessment.designs.len(), options.details);
+        page += &notes::screen(&self.notes, style);
+        page.push('\n');
+        if !is_brief {
+            page += &text::digest_line(comparison.digest_of_digests(), options.paint);
+        }
         let more = if is_brief { "; all tables: --details" } else { "" };
-        paragraphs
-            .push(format!("report: {folder}/report.html (data: summary.json, runs.csv{more})"));
-        paragraphs
+        let files = format!("{folder}/report.html (data: summary.json, runs.csv{more})");
+        format!("{page}reproduce: {}\nreport: {files}", self.reproduce)
     }
 
     /// Whether the conclusions suffice: for a choice among DR designs, or without faults.

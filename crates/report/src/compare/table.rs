@@ -8,12 +8,11 @@ use hadr_campaign::summary::{
 };
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::ServiceRecord;
-use hadr_text::rounded;
+use hadr_text::{plural, rounded};
 
 use super::annotate;
 use crate::format::decimal::brief;
 use crate::format::paint::Ink;
-use crate::run::text::plural;
 
 /// A table cell.
 #[derive(Clone, Debug, PartialEq, Eq)]

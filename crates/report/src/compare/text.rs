@@ -5,8 +5,7 @@ use hadr_campaign::layout::Layout;
 use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
-use hadr_text::rounded;
-use hadr_text::wrap_name;
+use hadr_text::{plural, rounded, wrap_name};
 
 use super::annual::years;
 use super::decision::decision;
@@ -17,7 +16,7 @@ use super::{brief, conclusion, figures, impact, planes_text};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
 use crate::run::json::hex;
-use crate::run::text::{TextOptions, plural};
+use crate::run::text::TextOptions;
 
 const OVERVIEW_LEGEND: &str = "\
 Median RTO (recovery time) for each service. Data loss, split brain (dual active, stale reads,
@@ -49,29 +48,28 @@ pub fn compare(
     digest: u64,
     reproduce: &str,
 ) -> String {
-    full(results, None, options, digest, reproduce)
+    let tables = full(results, None, options);
+    format!("{tables}{}reproduce: {reproduce}\n", digest_line(digest, options.paint))
 }
 
 /// Renders only the conclusions.
-pub fn one_screen(
+pub(super) fn one_screen(
     summary: &Summary,
     assessment: &Assessment,
     options: TextOptions,
-    reproduce: &str,
 ) -> String {
     let mut page = brief::render(assessment, summary, options);
     if assessment.recommendation.is_none() {
         objectives(&mut page, summary, options);
     }
-    format!("{page}reproduce: {reproduce}\n")
+    page
 }
 
 /// Renders several systems as one table, with conclusions if there is a choice to make.
-pub fn systems(
+pub(super) fn systems(
     (summary, designs): (&Summary, &[(Layout, CheckReport)]),
     Assessed { assessment, headline }: Assessed<'_>,
     options: TextOptions,
-    reproduce: &str,
 ) -> String {
     let paint = options.paint;
     let mut page = planes_text::table(headline, assessment, paint);
@@ -97,7 +95,7 @@ pub fn systems(
     });
     page.push_str(&conclusion::section("Violated properties", &Vec::from_iter(violations), paint));
     verdicts(&mut page, summary, paint);
-    format!("{page}reproduce: {reproduce}\n")
+    page
 }
 
 fn write_not_applicable(page: &mut String, summary: &Summary) {
@@ -108,12 +106,10 @@ fn write_not_applicable(page: &mut String, summary: &Summary) {
 }
 
 /// Renders all tables. The conclusions come last, so that they are on screen at the end.
-pub fn full(
+pub(super) fn full(
     (summary, designs): (&Summary, &[(Layout, CheckReport)]),
     assessed: Option<Assessed<'_>>,
     TextOptions { paint, details }: TextOptions,
-    digest: u64,
-    reproduce: &str,
 ) -> String {
     let assessment = assessed.map(|assessed| assessed.assessment);
     let headline = assessed.map_or(summary, |assessed| assessed.headline);
@@ -160,11 +156,13 @@ pub fn full(
     if let Some(assessment) = assessment {
         page.push_str(&planes_text::table(headline, assessment, paint));
         let conclusions = brief::render(assessment, summary, TextOptions { paint, details });
-        page.push_str(&format!("{}\n{conclusions}\n", brief::computed_phases(assessment, paint)));
+        page.push_str(&format!("{}\n{conclusions}", brief::computed_phases(assessment, paint)));
     }
-    page.push_str(&paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))));
-    page.push_str(&format!("\nreproduce: {reproduce}\n"));
     page
+}
+
+pub(super) fn digest_line(digest: u64, paint: Paint) -> String {
+    paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))) + "\n"
 }
 
 /// For example `1 run`, `60 runs` or `20 to 60 runs`.

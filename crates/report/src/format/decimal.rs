@@ -40,18 +40,6 @@ pub fn brief(span: SimDuration) -> String {
     fixed(i128::from(span.as_nanos()), unit, digits)
 }
 
-/// A duration in a warning that `summary.json` stores, whose wording must not change: `2.53 s`,
-/// `384 s`, `52 min`, `2.0 h`. Use [`hadr_text::rounded`] everywhere else.
-pub(crate) fn in_stored_warning(span: SimDuration) -> String {
-    let text = hadr_text::rounded(span);
-    match span.as_millis() / 1_000 {
-        _ if span.is_zero() => "0 s".to_owned(),
-        0..600 => format!("{} s", brief(span)),
-        7_200.. if !text.contains('.') => text.replace(' ', ".0 "),
-        _ => text,
-    }
-}
-
 /// A signed difference for tables.
 pub fn brief_signed(ns: i128) -> String {
     let text = brief(SimDuration::from_nanos(u64::try_from(ns.abs()).unwrap_or(u64::MAX)));

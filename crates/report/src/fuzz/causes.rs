@@ -8,11 +8,11 @@ use hadr_campaign::fuzz::cause::{Cause, CauseGroup, Causes};
 use hadr_campaign::internal::{Accepted, Share, exceeded};
 use hadr_scenario::serialize;
 use hadr_systems::known_bugs;
+use hadr_text::plural;
 use serde_json::{Value, json};
 
 use crate::ci::TestResult;
 use crate::run::json::hex;
-use crate::run::text::plural;
 
 /// Takes the place of a property in the CI result of an exceeded share.
 const TOO_FREQUENT: &str = "accepted/max-share";

@@ -7,11 +7,11 @@ use hadr_campaign::control::Coincidence;
 use hadr_campaign::fuzz::FuzzReport;
 use hadr_runner::coverage::FaultPhase;
 use hadr_scenario::aliases::standard_name;
+use hadr_text::plural;
 
 use crate::format::decimal::rounded;
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint};
-use crate::run::text::plural;
 
 /// The column for the recovery phase in which a fault was injected.
 pub(crate) fn phase(hit: &FaultPhase) -> &'static str {

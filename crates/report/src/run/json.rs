@@ -5,7 +5,6 @@
 
 use hadr_core::engine::time::SimTime;
 use hadr_runner::record::{DestroyedData, Occurrence, Record, ResourceRecord, Rto, ServiceRecord};
-use hadr_systems::warnings::Warning;
 use serde_json::{Map, Value, json};
 
 use crate::format::decimal::{maybe, moment, seconds};
@@ -13,11 +12,6 @@ use crate::service_level;
 
 /// Serialises the record without its timeline.
 pub fn run(record: &Record) -> Value {
-    run_with_warnings(record, &[])
-}
-
-/// Like [`run`], with the warnings of the run's scenario.
-pub fn run_with_warnings(record: &Record, warnings: &[Warning]) -> Value {
     let service = |one| service_level::add_to(service(record, one), &record.service_level(one));
     let services: Map<_, _> =
         record.services.iter().map(|one| (one.name.clone(), service(one))).collect();
@@ -64,7 +58,7 @@ pub fn run_with_warnings(record: &Record, warnings: &[Warning]) -> Value {
         })).collect::<Vec<_>>(),
         "gaps": record.gaps.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "destroyed_data": record.destroyed_data().iter().map(destroyed).collect::<Vec<_>>(),
-        "warnings": warnings,
+        "warnings": [],
         "reproduce": record.reproduce,
     });
     if let Some(jobs) = hadr_runner::internal::evidence(record).jobs {

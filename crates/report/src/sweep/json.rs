@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::results::{Row, SweepResults};
-use crate::compare::json::{cell, finite, spread};
+use crate::compare::json::{cell, finite, spread, write_harms_to};
 use crate::format::decimal::seconds;
 
 pub fn document(results: &SweepResults<'_>) -> Value {
@@ -27,7 +27,7 @@ pub fn document(results: &SweepResults<'_>) -> Value {
         }));
     }
 
-    results.caveats.add_to(json!({
+    let mut document = json!({
         "schema": "hadr.sweep/1",
         "seed": summary.root,
         "runs": summary.runs,
@@ -35,5 +35,8 @@ pub fn document(results: &SweepResults<'_>) -> Value {
         "parameters": parameters.paths,
         "cells": cells,
         "reproduce": results.reproduce,
-    }))
+    });
+    write_harms_to(results.comparison, &mut document);
+    crate::notes::write_to(&results.notes, &mut document);
+    document
 }

@@ -12,10 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
 use hadr_campaign::summary::Summary;
 use hadr_runner::{Record, objectives};
+use hadr_text::plural;
 
 use super::compare::table::{Entry, tables};
 use super::format::paint::{Ink, Paint};
-use super::run::text::plural;
 
 fn width(text: &str) -> usize {
     text.chars().count()

@@ -6,11 +6,12 @@ use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary, summarize};
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
 use hadr_scenario::Scenario;
+use hadr_systems::notes::Notes;
 
 use super::{downtime, medians};
-use crate::caveats::Caveats;
 use crate::format::paint::Paint;
 use crate::hypothetical::Hypothetical;
+use crate::notes::{self, NoteStyle};
 use crate::plots;
 use crate::sweep::parameters::Parameters;
 
@@ -18,9 +19,9 @@ pub struct SweepResults<'a> {
     pub summary: Summary,
     pub parameters: Parameters,
     pub hypothetical: Hypothetical,
-    pub(super) caveats: Caveats,
+    pub(super) notes: Notes,
     pub(super) reproduce: String,
-    comparison: &'a Comparison,
+    pub(super) comparison: &'a Comparison,
     axes: Vec<Axis>,
     /// By cell and service, in the order of `summary`.
     failovers: Vec<Vec<FailoverSummary>>,
@@ -48,12 +49,19 @@ impl<'a> SweepResults<'a> {
             Vec::from_iter(cell.services.iter().map(|one| FailoverSummary::of(records, &one.name)))
         });
         let labels = comparison.plan.cells.iter().map(|cell| cell.architecture.as_str());
+        let cells =
+            labels.clone().zip(scenarios).zip(&comparison.plan.cells).zip(&comparison.records);
+        let notes = cells.flat_map(|(((label, scenario), cell), records)| {
+            let mut own = Notes::of_scenario(scenario, registry);
+            own.extend(Notes::of_runs(&cell.disaster, records));
+            own.about(label)
+        });
         SweepResults {
             failovers: failovers.collect(),
             summary,
             parameters: Parameters::of(&axes),
             hypothetical: Hypothetical::among(labels.zip(scenarios), registry),
-            caveats: Caveats::of_cells(scenarios.iter().map(Some), comparison, registry),
+            notes: notes.collect(),
             reproduce,
             comparison,
             axes,
@@ -87,8 +95,8 @@ impl<'a> SweepResults<'a> {
         all.extend(medians::table(self, paint));
         all.extend(downtime::table(labels(), records, paint));
         all.extend(medians::client_wait_notes(self));
-        all.extend(self.caveats.sweep_paragraphs(records.len(), paint));
-        all.extend(self.hypothetical.footnote(paint));
+        let notes = notes::screen(&self.notes, NoteStyle::complete(paint, records.len()));
+        all.extend((!notes.is_empty()).then_some(notes));
         let runs = labels().zip(records);
         all.extend(runs.filter_map(|(label, runs)| super::violations(label, runs.iter(), paint)));
         all.push(format!("reproduce: {}", self.reproduce));

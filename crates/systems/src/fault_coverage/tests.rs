@@ -3,8 +3,8 @@ use hadr_scenario::definition::format::KINDS;
 
 use super::*;
 use crate::integration::Integration;
+use crate::notes::{NoteKind, Notes};
 use crate::tests::read_scenario;
-use crate::warnings::NOT_MODELLED;
 
 #[test]
 fn every_system_declares_every_kind_of_fault_once() {
@@ -24,8 +24,10 @@ fn every_system_declares_every_kind_of_fault_once() {
 fn messages(design: &str, set: &str) -> String {
     let (registry, path) = (Registry::builtin(), format!("builtin/architectures/{design}.toml"));
     let scenario = read_scenario(&path, &[set.to_string()], &Vocabulary::of(&registry));
-    let all = crate::warnings::warnings(&scenario.expect(set), &registry).into_iter();
-    all.filter(|warning| warning.kind == NOT_MODELLED).map(|warning| warning.message).collect()
+    let all = Notes::of_scenario(&scenario.expect(set), &registry).into_iter();
+    all.filter(|warning| warning.kind == NoteKind::NotModelled)
+        .map(|warning| warning.text)
+        .collect()
 }
 
 const YARN: &str = "yarn/yarn-ha-zookeeper";

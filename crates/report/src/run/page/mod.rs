@@ -4,7 +4,7 @@ pub mod data;
 
 pub(crate) use data::{timeline_json, us};
 use hadr_runner::{Record, Trace};
-use hadr_systems::warnings::Warning;
+use hadr_systems::notes::Notes;
 
 use crate::format::html;
 
@@ -19,18 +19,18 @@ const SCRIPTS: [&str; 4] = [
 
 /// Renders the complete HTML file.
 pub fn page(record: &Record, trace: &Trace) -> String {
-    page_with(record, &[], trace, None)
+    page_with(record, &Notes::default(), trace, None)
 }
 
-/// Like [`page`], with the warnings of the run's scenario and charts of its metrics.
+/// Like [`page`], with the notes of the run's scenario and charts of its metrics.
 pub fn page_with(
     record: &Record,
-    warnings: &[Warning],
+    notes: &Notes,
     trace: &Trace,
     charts: Option<serde_json::Value>,
 ) -> String {
     let mut data = data::data(record, trace);
-    data["run"]["warnings"] = serde_json::json!(warnings);
+    crate::notes::write_to(notes, &mut data["run"]);
     data["metrics"] = charts.into();
     let parts = [
         ("style", STYLE.to_string()),

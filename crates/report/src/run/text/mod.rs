@@ -14,13 +14,14 @@ use hadr_runner::record::{
     Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
     Weight,
 };
-use hadr_systems::warnings::Warning;
-use hadr_text::{hanging, rounded};
+use hadr_systems::notes::Notes;
+use hadr_text::{hanging, plural, rounded};
 
 use super::json::hex;
 use crate::format::decimal::{self, thousandths};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
+use crate::notes::NoteStyle;
 use crate::run::harms;
 
 /// Options for text reports.
@@ -34,14 +35,14 @@ pub struct TextOptions {
 
 /// Renders the full report.
 pub fn run(record: &Record, options: TextOptions) -> String {
-    run_with(record, "", &[], options)
+    run_with(record, "", &Notes::default(), options)
 }
 
-/// Like [`run`], with `computed_phases` below the result table and `warnings` above the verdict.
+/// Like [`run`], with `computed_phases` below the result table and `notes` above the verdict.
 pub fn run_with(
     record: &Record,
     computed_phases: &str,
-    warnings: &[Warning],
+    notes: &Notes,
     options: TextOptions,
 ) -> String {
     let mut page = String::new();
@@ -74,9 +75,9 @@ pub fn run_with(
     results::write(&mut page, record, paint);
     page.push_str(computed_phases);
     split_brain(&mut page, record, options);
-    for warning in warnings {
-        line(&mut page, &paint.with(Ink::Doubt, &hanging("warning  ", &warning.message)));
-    }
+    let rest = (!options.details).then_some("--details");
+    let notes = crate::notes::screen(notes, NoteStyle { paint, designs: 1, rest });
+    page.extend((!notes.is_empty()).then(|| notes + "\n"));
     verdict(&mut page, record, options);
     page
 }
@@ -427,11 +428,6 @@ fn verdict(page: &mut String, record: &Record, options: TextOptions) {
     for gap in &record.gaps {
         line(page, &hanging("  incomplete: ", &gap.to_string()));
     }
-}
-
-/// `1 outage`, `2 outages`.
-pub fn plural<N: std::fmt::Display + PartialEq + From<u8>>(n: N, noun: &str) -> String {
-    if n == N::from(1) { format!("1 {noun}") } else { format!("{n} {noun}s") }
 }
 
 #[cfg(test)]

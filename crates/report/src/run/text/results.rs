@@ -4,10 +4,10 @@ use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::internal::{events_named, evidence};
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
-use hadr_text::{hanging, rounded};
+use hadr_text::{hanging, plural, rounded};
 use hadr_yarn::internal::JOB_TOTALS;
 
-use super::{line, loss_text, merged_outage_note, missing_phases_note, plural};
+use super::{line, loss_text, merged_outage_note, missing_phases_note};
 use crate::format::columns;
 use crate::format::paint::{Ink, Paint};
 use crate::run::{deliveries, harms};

@@ -9,6 +9,8 @@ use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
 use hadr_scenario::syntax::diagnostic::shortened;
 
+use super::{Note, NoteKind};
+
 /// Keys that are registered, so that their values are validated, but that no model reads.
 const UNREAD_KEYS: [&str; 5] = [
     hadr_hdfs::keys::DFS_BLOCK_MISREPLICATION_PROCESSING_LIMIT.name,
@@ -18,41 +20,23 @@ const UNREAD_KEYS: [&str; 5] = [
     hadr_zookeeper::keys::QUORUM_CNXN_TIMEOUT_MS.name,
 ];
 
-/// The run did not test what the scenario asks for. Such a warning is never abbreviated.
-pub const NOT_MODELLED: &str = "not-modelled";
-pub const HYPOTHETICAL: &str = "hypothetical";
 pub const HYPOTHETICAL_NOTE: &str =
     "hypothetical design, in no release; assumptions: docs/guides/research-designs.md";
 
-/// A caveat that is shown with a result. It does not change the verdict.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
-pub struct Warning {
-    /// `hypothetical`, `not-modelled`, `ignored-setting`, `adjusted-setting` or `simplification`.
-    pub kind: &'static str,
-    pub message: String,
-}
-
-/// Returns the warnings of a scenario.
-pub fn warnings(scenario: &Scenario, registry: &Registry) -> Vec<Warning> {
+pub(super) fn notes(scenario: &Scenario, registry: &Registry) -> impl Iterator<Item = Note> {
+    let hypothetical = is_hypothetical(scenario, registry).then(|| HYPOTHETICAL_NOTE.to_owned());
     let by_kind = [
-        (NOT_MODELLED, crate::fault_coverage::warnings(scenario)),
-        (NOT_MODELLED, Vec::from_iter(kerberos_without_kdc(scenario))),
-        ("ignored-setting", Vec::from_iter(ignored_settings(scenario))),
-        ("ignored-setting", crate::ineffective_settings::warnings(scenario)),
-        ("adjusted-setting", crate::session_timeouts::warnings(scenario, registry)),
-        ("simplification", crate::simplifications::warnings(scenario)),
+        (NoteKind::Hypothetical, Vec::from_iter(hypothetical)),
+        (NoteKind::NotModelled, crate::fault_coverage::warnings(scenario)),
+        (NoteKind::NotModelled, Vec::from_iter(kerberos_without_kdc(scenario))),
+        (NoteKind::IgnoredSetting, Vec::from_iter(ignored_settings(scenario))),
+        (NoteKind::IgnoredSetting, crate::ineffective_settings::warnings(scenario)),
+        (NoteKind::AdjustedSetting, crate::session_timeouts::warnings(scenario, registry)),
+        (NoteKind::Simplification, crate::simplifications::warnings(scenario)),
     ];
-    let of_kind = |(kind, messages): (_, Vec<String>)| {
-        messages.into_iter().map(move |message| Warning { kind, message })
-    };
-    let others = by_kind.into_iter().flat_map(of_kind);
-    hypothetical(scenario, registry).into_iter().chain(others).collect()
-}
-
-/// Returns a warning if the design has a part that no released software has.
-pub fn hypothetical(scenario: &Scenario, registry: &Registry) -> Option<Warning> {
-    is_hypothetical(scenario, registry)
-        .then(|| Warning { kind: HYPOTHETICAL, message: HYPOTHETICAL_NOTE.to_owned() })
+    by_kind
+        .into_iter()
+        .flat_map(|(kind, texts)| texts.into_iter().map(move |it| Note::new(kind, it)))
 }
 
 /// Without a KDC, the models ignore the settings that enable Kerberos.

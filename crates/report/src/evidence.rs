@@ -1,0 +1,55 @@
+//! The words for the strength of evidence. They mean the same in every command.
+
+use hadr_campaign::assessment::{Confidence, TargetVerdict};
+use hadr_text::plural;
+use serde::Serialize;
+
+/// How well the runs support an answer about targets. The weakest comes last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Evidence {
+    /// The runs show it at the required confidence.
+    Confirmed,
+    /// The runs agree with it, but more runs could still change it.
+    Provisional,
+    /// The runs cannot tell.
+    Undecided,
+}
+
+impl Evidence {
+    /// Of the answer to which these verdicts add up. `None` without any.
+    pub fn of(verdicts: impl IntoIterator<Item = TargetVerdict>) -> Option<Evidence> {
+        let worst = verdicts.into_iter().max()?;
+        Some(Evidence::of_answer(worst.is_met().is_some(), !worst.is_provisional()))
+    }
+
+    pub const fn of_answer(is_known: bool, is_certain: bool) -> Evidence {
+        match (is_known, is_certain) {
+            (false, _) => Evidence::Undecided,
+            (true, false) => Evidence::Provisional,
+            (true, true) => Evidence::Confirmed,
+        }
+    }
+
+    pub const fn word(self) -> &'static str {
+        match self {
+            Evidence::Confirmed => "confirmed",
+            Evidence::Provisional => "provisional",
+            Evidence::Undecided => "undecided",
+        }
+    }
+}
+
+/// What a confirmed pass means.
+pub(crate) fn rule(confidence: Confidence) -> String {
+    format!(
+        "the targets hold in {} % of the runs of each disaster, at {} % confidence",
+        confidence.share_percent(),
+        confidence.level_percent()
+    )
+}
+
+/// Why a pass on `runs` runs of some disaster is provisional.
+pub(crate) fn too_few_runs(runs: usize, confidence: Confidence) -> String {
+    format!("Provisional: {} cannot show that {}.", plural(runs, "run"), rule(confidence))
+}

@@ -1,0 +1,98 @@
+//! Shows the notes of any command, on the screen and in JSON.
+
+use hadr_systems::notes::{Note, NoteKind, Notes};
+use hadr_text::{paragraph, plural};
+use serde_json::{Value, json};
+
+use crate::format::paint::{Ink, Paint};
+
+/// A reader with half a minute takes in no more.
+const SHOWN_MAX: usize = 3;
+
+/// How a command shows its notes on the screen.
+#[derive(Clone, Copy)]
+pub struct NoteStyle {
+    pub paint: Paint,
+    /// The number of designs in the result. A note that concerns all of them names none.
+    pub designs: usize,
+    /// Where the notes that do not fit can be found. `None` shows them all.
+    pub rest: Option<&'static str>,
+}
+
+impl NoteStyle {
+    /// For a command that has a page and `--details`.
+    pub const fn with_page(paint: Paint, designs: usize, details: bool) -> NoteStyle {
+        NoteStyle {
+            paint,
+            designs,
+            rest: if details { None } else { Some("the report and --details") },
+        }
+    }
+
+    /// For a command that shows all its notes.
+    pub const fn complete(paint: Paint, designs: usize) -> NoteStyle {
+        NoteStyle { paint, designs, rest: None }
+    }
+}
+
+/// A note with its subject, on one line.
+pub fn sentence(note: &Note, designs: usize) -> String {
+    let mut subjects = Vec::new();
+    if (1..designs).contains(&note.designs.len())
+        || 1 < designs && note.kind == NoteKind::Hypothetical
+    {
+        let mark = if note.kind == NoteKind::Hypothetical { crate::hypothetical::MARK } else { "" };
+        subjects.push(note.designs.join(&format!("{mark}, ")) + mark);
+    }
+    subjects.extend(note.disaster.iter().map(|disaster| format!("under {disaster}")));
+    let text = match subjects.is_empty() {
+        true => note.text.clone(),
+        false => format!("{}: {}", subjects.join(" "), note.text),
+    };
+    text.replace(char::is_control, " ")
+}
+
+/// The notes that affect the answer, and then the others or their number. Empty without notes.
+pub fn screen(notes: &Notes, NoteStyle { paint, designs, rest }: NoteStyle) -> String {
+    let (important, others): (Vec<_>, Vec<_>) = notes.iter().partition(|note| note.affects_answer);
+    let list = |heading: &str, notes: &[&Note], ink: Ink| {
+        let items = (1..).zip(notes).map(|(number, note)| {
+            let text = paragraph(&format!("{number:3}. "), &sentence(note, designs));
+            paint.with(ink, text.trim_end()) + "\n"
+        });
+        let items = String::from_iter(items);
+        if notes.is_empty() {
+            items
+        } else {
+            format!("\n{}\n{items}", paint.with(Ink::Strong, heading))
+        }
+    };
+
+    let shown = if rest.is_some() { important.len().min(SHOWN_MAX) } else { important.len() };
+    let mut text = list("Check before you rely on this", &important[..shown], Ink::Doubt);
+    let hidden = important.len() - shown + others.len();
+    match rest {
+        None => text += &list("Other notes", &others, Ink::Faint),
+        Some(_) if hidden == 0 => {}
+        Some(place) => {
+            let count = plural(hidden, if shown == 0 { "note" } else { "more note" });
+            let line = paint.with(Ink::Faint, &format!("See {place} for {count}."));
+            text += &format!("{}{line}\n", if shown == 0 { "\n" } else { "" });
+        }
+    }
+    text
+}
+
+/// Sets `notes`, and the released field `warnings`, which has one entry for each design of a note.
+pub fn write_to(notes: &Notes, document: &mut Value) {
+    let mut warnings = Vec::new();
+    for Note { kind, designs, disaster, text, .. } in notes.iter().filter(|it| it.kind.is_warning())
+    {
+        let message = disaster.as_ref().map_or(text.clone(), |name| format!("{text} ({name})"));
+        let entry = |design| json!({ "architecture": design, "kind": kind, "message": message });
+        warnings.extend(designs.iter().map(entry));
+        warnings.extend(designs.is_empty().then(|| json!({ "kind": kind, "message": message })));
+    }
+    document["warnings"] = warnings.into();
+    document["notes"] = json!(notes);
+}
