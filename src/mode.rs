@@ -1,16 +1,12 @@
 //! The `--mode` flag, which chooses between exact and sparse simulation.
 
 use clap::ValueEnum;
-use hadr_core::engine::time::SimDuration;
+use hadr_campaign::internal::is_sparse_by_default;
 use hadr_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::Error;
-
-/// Short runs consist mostly of transitions, in which nothing is omitted. The horizon would be a
-/// poor criterion, because results must not depend on it.
-const SPARSE_WARM_UP_MIN: SimDuration = SimDuration::from_secs(600);
 
 /// How much of a run is simulated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
@@ -47,7 +43,7 @@ impl Mode {
     }
 
     pub(crate) fn is_sparse_for(self, design: &Scenario) -> bool {
-        self == Mode::Sparse || self == Mode::Auto && SPARSE_WARM_UP_MIN <= design.run.warm_up
+        self == Mode::Sparse || self == Mode::Auto && is_sparse_by_default(design)
     }
 
     /// Sets the mode of a design, before any disaster is applied to it.

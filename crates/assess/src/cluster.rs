@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_campaign::internal::is_sparse_by_default;
 use hadr_check::{Design, Origin};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
@@ -83,7 +84,13 @@ impl<'a> Cluster<'a> {
             scenario.run.warm_up = scenario.run.warm_up.max(JOB_WARM_UP);
         }
         scenario.run.measure_from = None;
-        separate_clients(&mut scenario.topology);
+        // An import has no opinion on where its clients run. A scenario does, and runs as written.
+        if self.inspection.source.import.is_some() {
+            separate_clients(&mut scenario.topology);
+        }
+        if is_sparse_by_default(&scenario) {
+            scenario.make_sparse();
+        }
         Ok(scenario)
     }
 
@@ -137,6 +144,9 @@ impl<'a> Cluster<'a> {
         ];
         let general = general.into_iter().filter(|(holds, _)| *holds);
         notes.extend(general.map(|(_, text)| Note::new(NoteKind::Assumption, text)));
+        if !is_imported && 1 < scenario.topology.racks.len() {
+            notes.push(minor("clients are moved out before a rack or site is lost".to_owned()));
+        }
         if !self.probes.is_empty() {
             notes.push(minor("the load is light, and clients use these files too".to_owned()));
         }
@@ -182,9 +192,10 @@ fn sample(topology: &mut Topology, role: &str) {
 }
 
 /// Moves clients out of the racks and sites that may fail, so that they can observe the outage.
-fn separate_clients(topology: &mut Topology) {
+pub(crate) fn separate_clients(topology: &mut Topology) {
     let Topology { sites, racks, hosts, processes, network, .. } = topology;
-    if racks.len() < 2 {
+    let are_separate = racks.iter().any(|rack| rack.name.starts_with(CLIENTS));
+    if racks.len() < 2 || are_separate {
         return;
     }
     let servers = processes.iter().filter(|process| process.load.is_none());

@@ -7,6 +7,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Session, Watch};
@@ -16,6 +17,15 @@ use crate::case::Case;
 use crate::compare::{Comparison, Plan, compare};
 use crate::pool::{Panicked, Pool};
 use crate::shard::ShardIndex;
+
+/// Short runs consist mostly of transitions, in which nothing is omitted. The horizon would be a
+/// poor criterion, because results must not depend on it.
+const SPARSE_WARM_UP_MIN: SimDuration = SimDuration::from_secs(600);
+
+/// Whether a design's idle heartbeats are omitted unless the user chooses a mode.
+pub fn is_sparse_by_default(design: &Scenario) -> bool {
+    SPARSE_WARM_UP_MIN <= design.run.warm_up
+}
 
 /// Receives the name of a step, its finished runs and its total, on any thread.
 pub type Progress<'a> = dyn Fn(&str, usize, usize) + Sync + 'a;

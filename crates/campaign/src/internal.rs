@@ -13,7 +13,9 @@ pub use crate::assessment::untested::{add_untested_services, untested_systems};
 pub use crate::case::{Case, CellRuns};
 use crate::cost::{AnnualCost, CostParts};
 pub use crate::evaluation::summarise;
-pub use crate::evaluator::{Batch, Evaluator, Progress, SavedRuns, Timelines};
+pub use crate::evaluator::{
+    Batch, Evaluator, Progress, SavedRuns, Timelines, is_sparse_by_default,
+};
 pub use crate::failover_time::{ClientWait, FailoverSummary, failover_time};
 pub use crate::fuzz::accepted::{Accepted, beyond_promises, exceeded};
 pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
