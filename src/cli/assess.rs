@@ -12,21 +12,20 @@ use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
-use serde_json::Value;
 
 use super::assess_dr::DrArgs;
 use super::cache::CacheArgs;
 use super::campaign::step_bar;
 use super::check::outer_file;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted, write_files};
+use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted};
 use super::compare_targets::{RecoveryTargetArgs, warn_about_full_recovery};
 use super::import::UpstreamArgs;
+use super::outputs::Outputs;
 use super::{Failure, Outcome};
 use crate::Error;
 use crate::cluster_input::{ClusterInput, inspect};
-use crate::files::authorship::Kind;
-use crate::files::{guard, remove_own};
+use crate::files::guard;
 
 const EXAMPLE_FILES: [&str; 5] =
     ["core-site.xml", "hdfs-site.xml", "zoo.cfg", "workers", "topology.data"];
@@ -99,6 +98,11 @@ pub(super) struct AssessArgs {
 }
 
 impl AssessArgs {
+    pub(super) fn outputs(&self) -> Outputs {
+        let fragments = config_files::FILES.iter().map(|file| file.fragment);
+        self.ci.outputs().result(&self.out, &Vec::from_iter(FILES.into_iter().chain(fragments)))
+    }
+
     fn reproduce(&self, input: &ClusterInput) -> String {
         let mut words = input.command("assess");
         let mut add = |flag: &str, value: String| words.extend([flag.to_string(), value]);
@@ -144,7 +148,10 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
 
     let mut document = json::document(&assessment, &title);
     Versions::current(&registry).write_to(&mut document);
-    write(&args.out, &assessment, &title, &document)?;
+    let contents = [page::page(&assessment, &title), pretty(&document), dot::dot(&assessment)];
+    let changes = assessment.advice.fragments.iter().map(|one| (one.path.into(), one.text.clone()));
+    let files = FILES.map(String::from).into_iter().zip(contents).chain(changes);
+    args.outputs().write_result(&Vec::from_iter(files))?;
     report_to_ci(args, &assessment)?;
     if args.output.format == Format::Json {
         print(&pretty(&document));
@@ -163,21 +170,6 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         Some(false) => Err(Failure::Status(1)),
         None => Err(Failure::Status(3)),
     }
-}
-
-fn write(out: &Path, assessment: &ClusterAssessment<'_>, title: &str, json: &Value) -> Outcome {
-    let contents = [page::page(assessment, title), pretty(json), dot::dot(assessment)];
-    let changes = assessment.advice.fragments.iter().map(|one| (one.path, one.text.clone()));
-    let files = FILES.into_iter().zip(contents).chain(changes);
-    let files = Vec::from_iter(files.map(|(name, text)| (name.to_string(), text.into_bytes())));
-    write_files(out, &files)?;
-    // A fragment of an earlier assessment would be taken for a part of this one.
-    for path in config_files::FILES.iter().map(|file| file.fragment) {
-        if files.iter().all(|(written, _)| written != path) {
-            remove_own(&out.join(path), Kind::Fragment);
-        }
-    }
-    Ok(())
 }
 
 fn report_to_ci(args: &AssessArgs, assessment: &ClusterAssessment<'_>) -> Outcome {

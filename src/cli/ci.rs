@@ -8,9 +8,9 @@ use clap::Args;
 use hadr_report::ci::{TestResult, annotations, junit, sarif, summary};
 use hadr_report::pretty;
 
+use super::outputs::Outputs;
 use super::{Failure, Outcome};
 use crate::files::authorship::{Content, Kind};
-use crate::files::write_together;
 use crate::fuzz::store::COMPLETION_PROPERTY;
 use crate::stderr::print_unescaped;
 
@@ -57,15 +57,15 @@ impl CiArgs {
         done.or_else(|failure| self.report(&[aborted(&failure, file, reproduce)]).and(Err(failure)))
     }
 
-    pub(super) fn reports(&self) -> impl Iterator<Item = (PathBuf, Kind)> {
-        let junit = self.junit.clone().map(|path| (path, Kind::Junit));
-        junit.into_iter().chain(self.sarif.clone().map(|path| (path, Kind::Sarif)))
+    pub(super) fn outputs(&self) -> Outputs {
+        let junit = Outputs::default().file(self.junit.clone(), Kind::Junit);
+        junit.file(self.sarif.clone(), Kind::Sarif)
     }
 
     /// They would be mistaken for this job's if it fails early or is killed. Other files stay even
     /// with `--force`, since they may turn out to be inputs.
     pub(super) fn remove_earlier_reports(&self) {
-        for (path, kind) in self.reports() {
+        for (path, kind) in self.outputs().files {
             if path.symlink_metadata().is_ok_and(|found| found.is_file())
                 && Content::at(&path).gives_way_to(kind)
             {
@@ -93,7 +93,7 @@ impl CiArgs {
     ) -> Outcome {
         let junit = self.junit.iter().map(|path| (path.clone(), junit(results)));
         let sarif = self.sarif.iter().map(|path| (path.clone(), pretty(log)));
-        write_together(&junit.chain(sarif).collect::<Vec<_>>())?;
+        self.outputs().write(junit.chain(sarif).collect())?;
         if std::env::var_os("GITHUB_ACTIONS").is_some() {
             // GitHub reads both streams. Use stderr, because stdout may be JSON.
             annotations(results).lines().for_each(print_unescaped);

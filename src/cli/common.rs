@@ -16,7 +16,6 @@ use hadr_scenario::{Document, Vocabulary, load};
 
 use super::{Failure, Outcome};
 use crate::files::Disk;
-pub(super) use crate::files::write_files;
 use crate::load::design_overrides;
 pub(super) use crate::stderr::print_stderr;
 

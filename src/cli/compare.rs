@@ -26,6 +26,7 @@ use super::campaign::Terminal;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
 use super::compare_targets::{TargetArgs, warn_about_full_recovery};
+use super::outputs::Outputs;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, compare_gate, screening};
 use crate::builtin;
@@ -35,7 +36,6 @@ use crate::compare::grid::Grid;
 use crate::compare::replicate::RUNS_MAX;
 use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::compare::stopping::Stopping;
-use crate::files::write_files;
 use crate::mode::Mode;
 
 /// Compare designs under disasters: RTO, RPO, split brain and cost
@@ -189,6 +189,28 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
 }
 
 impl CompareArgs {
+    pub(super) fn outputs(&self, registry: &Registry) -> Outputs {
+        const FILES: [&str; 4] = ["summary.json", "runs.csv", "manifest.json", "report.html"];
+        let result = |names: &[&str]| self.ci.outputs().result(&self.folder.out, names);
+        match self.parts.shard {
+            Some(_) => result(&[&self.parts.file_name()]),
+            None => result(&FILES).plots("plots", || self.plot_names(registry)),
+        }
+    }
+
+    /// Empty if the input is invalid, which the command then reports.
+    fn plot_names(&self, registry: &Registry) -> Vec<String> {
+        let Ok(grid) = Grid::load(&self.spec(), registry) else { return Vec::new() };
+        let mut names = Vec::new();
+        for (cell, scenario) in grid.plan.cells.iter().zip(&grid.scenarios) {
+            for load in scenario.iter().flat_map(|scenario| &scenario.loads) {
+                let name = |kind| format!("{kind}-{}-{}", load.service, cell.disaster);
+                names.extend(["rto", "phases"].map(name));
+            }
+        }
+        names
+    }
+
     pub(super) fn spec(&self) -> CompareSpec {
         CompareSpec {
             files: self.files.clone(),
@@ -352,11 +374,8 @@ fn report(
         args.stopping.write_to(&mut manifest);
     }
     let provenance = Provenance { document, manifest: &manifest, release: args.parts.release() };
-    let files = results.files(provenance, inputs, args.folder.lang).into_iter();
-    write_files(
-        &args.folder.out,
-        &Vec::from_iter(files.map(|(name, text)| (name, text.into_bytes()))),
-    )?;
+    let files = results.files(provenance, inputs, args.folder.lang);
+    args.outputs(registry).write_result(&files)?;
     args.parts.clear_checkpoint();
 
     match args.output.format {

@@ -12,7 +12,8 @@ use super::common::{print, print_stderr};
 use super::{Failure, Outcome};
 use crate::Error;
 use crate::cluster_input::{ClusterInput, inspect};
-use crate::files::scenario_stamp::stamped;
+use crate::files::authorship::Kind;
+use crate::files::stamp::stamped;
 use crate::files::write_file;
 use crate::systems::IMPORTERS;
 
@@ -130,7 +131,8 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         }
     }
 
-    let scenario = stamped(&import.imported.toml);
+    // Standard output has the stamp too, because it may be redirected to a file.
+    let scenario = stamped(Kind::Scenario, &import.imported.toml, None);
     match &args.output {
         None => print(&scenario),
         Some(path) => write_file(path, scenario)?,

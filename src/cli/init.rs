@@ -8,8 +8,7 @@ use super::common::{print, program, quoted};
 use super::{Failure, Outcome};
 use crate::files::authorship::Content;
 use crate::files::destination::is_stream;
-use crate::files::scenario_stamp::{INITIAL, INITIAL_ESTATE};
-use crate::files::{guard, write_file};
+use crate::files::{INITIAL, INITIAL_ESTATE, guard, write_file};
 
 /// Write a short commented scenario or estate to start from
 ///

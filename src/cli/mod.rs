@@ -21,7 +21,6 @@ mod init;
 mod list;
 mod locations;
 mod merge;
-mod output_list;
 mod outputs;
 mod plan;
 mod preflight;

@@ -1,20 +1,23 @@
-//! Checks a command's output paths before it starts: each must be writable, and must not be an
-//! input, another output or a file of the user's.
+//! A command's declaration of its files, which serves the check before the run, the writing and the
+//! removal of stale files.
 
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, ErrorKind};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use clap::{Arg, ArgAction, ArgMatches};
+use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_report::plots::file_stem;
 use hadr_scenario::syntax::plain_text::is_plain;
 
-use super::output_list::Outputs;
 use super::{Command, Failure, Outcome};
 use crate::Error;
-use crate::files::authorship::Kind;
+use crate::files::authorship::{Content, Kind, has_tag};
 use crate::files::destination::{is_stream, resolved};
-use crate::files::{SHARED_PATH, guard};
+use crate::files::{SHARED_PATH, guard, make_folder, stamp, write_together};
 
 /// The longest file name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -24,6 +27,131 @@ const WRITING_COMMANDS: [&str; 13] = [
     "assess", "compare", "fuzz", "import", "init", "merge", "plan", "replay", "run", "sweep",
     "trace", "validate", "years",
 ];
+
+#[derive(Default)]
+pub(super) struct Outputs {
+    folders: Vec<PathBuf>,
+    pub(super) files: Vec<(PathBuf, Kind)>,
+    /// A file of the user's to which the command only adds.
+    pub(super) extended: Option<PathBuf>,
+    /// The folder of the result.
+    out: PathBuf,
+    /// The fixed names in that folder. The first JSON file among them identifies the result.
+    names: Vec<String>,
+}
+
+impl Outputs {
+    pub(super) fn file(mut self, path: Option<PathBuf>, kind: Kind) -> Outputs {
+        self.files.extend(path.map(|path| (path, kind)));
+        self
+    }
+
+    /// Declares the folder of the result, and the names in it that are known before the run.
+    pub(super) fn result(mut self, out: &Path, names: &[&str]) -> Outputs {
+        self.out = out.to_path_buf();
+        self.names = names.iter().map(ToString::to_string).collect();
+        self.folders.push(out.to_path_buf());
+        self.files.extend(names.iter().map(|name| (out.join(name), Kind::of_name(name))));
+        self
+    }
+
+    /// Declares files whose names vary. Only those that would destroy a file or collide with
+    /// another output are listed, so that the check refuses them.
+    pub(super) fn group(
+        mut self,
+        subfolder: &str,
+        kind: Kind,
+        may_use_stem: impl Fn(&str) -> bool,
+    ) -> Outputs {
+        let extension = if kind == Kind::Plot { ".svg" } else { ".toml" };
+        let folder = self.out.join(subfolder);
+        let place = resolved(&folder);
+        let declared = self.files.iter().map(|(path, _)| resolved(path));
+        let declared = declared.filter(|path| path.parent() == Some(&place));
+        let declared = declared.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
+        let existing = names_in(&place).filter(|name| name.ends_with(extension));
+        let existing = existing.filter(|name| !Content::at(&place.join(name)).gives_way_to(kind));
+
+        let mut at_risk = Vec::from_iter(declared.chain(existing));
+        at_risk.retain(|name| name.strip_suffix(extension).is_some_and(&may_use_stem));
+        at_risk.sort();
+
+        self.files.extend(at_risk.iter().map(|name| (folder.join(name), kind)));
+        // `fuzz` must report a finding even if its extra schedules cannot be written.
+        self.folders.extend((kind != Kind::Finding).then_some(folder));
+        self
+    }
+
+    /// The inputs determine the names of plots, so they are loaded only if a file is at risk.
+    pub(super) fn plots(self, subfolder: &str, names: impl Fn() -> Vec<String>) -> Outputs {
+        let names = LazyCell::new(names);
+        self.group(subfolder, Kind::Plot, |stem| names.iter().any(|name| file_stem(name) == stem))
+    }
+
+    /// Stamps and writes declared files, all or none.
+    pub(super) fn write(&self, mut files: Vec<(PathBuf, String)>) -> Result<(), Error> {
+        for (path, text) in &mut files {
+            let declared = self.files.iter().find(|(declared, _)| declared == path);
+            *text = stamp::stamped(declared.expect("every output is declared").1, text, None);
+        }
+        write_together(&files)
+    }
+
+    /// Stamps and writes a result, and removes what is left of the result that it replaces.
+    pub(super) fn write_result(&self, files: &[(String, String)]) -> Result<(), Error> {
+        let json_name = self.names.iter().find(|name| name.ends_with(".json"));
+        let json_name = json_name.expect("every result declares a JSON file");
+        let files = stamp::stamped_result(json_name, files).into_iter();
+        let files = BTreeMap::from_iter(files.map(|(name, text)| (self.out.join(name), text)));
+
+        // Two campaigns that finish together must not mix their files. The folder itself is not
+        // locked, because the user may hold that lock with flock(1).
+        make_folder(&self.out)?;
+        let lock_path = self.out.join(".hadr.lock");
+        let lock = File::options().append(true).create(true).open(&lock_path);
+        let _lock = lock.inspect(|file| drop(file.lock()));
+
+        let mut stale = self.earlier_result(json_name);
+        stale.retain(|path| !files.contains_key(path));
+        let written = write_together(&Vec::from_iter(files));
+
+        for path in stale.iter().filter(|_| written.is_ok()) {
+            let _ignored = std::fs::remove_file(path);
+        }
+        if Content::at(&lock_path) == Content::Nothing {
+            let _ignored = std::fs::remove_file(lock_path);
+        }
+        written
+    }
+
+    /// The outputs under the declared names, and the files that the earlier result has tagged.
+    fn earlier_result(&self, json_name: &str) -> Vec<PathBuf> {
+        // A comparison can replace a sweep, whose table has no place for a tag.
+        let table = (json_name == "summary.json").then(|| "summary.csv".to_owned());
+        let mut names = Vec::from_iter(self.names.iter().cloned().chain(table));
+        names.retain(|name| Content::at(&self.out.join(name)) == Content::Own(Kind::of_name(name)));
+
+        // Reading a pipe would block.
+        let json = Some(self.out.join(json_name)).filter(|path| path.is_file());
+        let json_hash = hash(&json.and_then(|it| std::fs::read(it).ok()).unwrap_or_default());
+        let is_tagged = |name: &String| {
+            stamp::tag(name, json_hash).is_some_and(|tag| has_tag(&self.out.join(name), &tag))
+        };
+        for subfolder in ["", "plots/", "scenarios/"] {
+            let found = names_in(&self.out.join(subfolder));
+            names.extend(found.map(|name| format!("{subfolder}{name}")).filter(is_tagged));
+        }
+        names.iter().map(|name| self.out.join(name)).collect()
+    }
+}
+
+pub(super) fn is_hash(text: &str, digits: usize) -> bool {
+    text.len() == digits && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+fn names_in(folder: &Path) -> impl Iterator<Item = String> + use<> {
+    folder.read_dir().into_iter().flatten().flatten().flat_map(|it| it.file_name().into_string())
+}
 
 /// Adds `--force` to a subcommand that writes files. It is no field of the arguments, so that the
 /// command in a stored result cannot set it.
@@ -44,9 +172,35 @@ pub(super) fn apply_force_flag(matches: &ArgMatches) {
     }
 }
 
-/// Checks all outputs of a command, and then removes its earlier CI reports.
+fn declared(command: &Command, registry: &Registry) -> Outputs {
+    match command {
+        Command::Assess(args) => args.outputs(),
+        Command::Compare(args) => args.outputs(registry),
+        Command::Fuzz(args) => args.outputs(),
+        Command::Import(args) => Outputs::default().file(args.output.clone(), Kind::Scenario),
+        Command::Init(args) => Outputs::default().file(args.path(), Kind::Scenario),
+        Command::Plan(args) => args.outputs(),
+        Command::Run(args) => args.outputs(),
+        Command::Sweep(args) => args.outputs(registry),
+        Command::Trace(args) => Outputs::default().file(args.output.clone(), Kind::Trace),
+        Command::Validate(args) => args.outputs(registry),
+        Command::Years(args) => args.outputs(),
+        // `merge` goes on to dispatch the command that its shards contain.
+        Command::Merge(args) => args.ci.outputs(),
+        Command::Replay(args) => args.ci.outputs(),
+        Command::Check(_)
+        | Command::List(_)
+        | Command::Show(_)
+        | Command::Schema(_)
+        | Command::Completions(_)
+        | Command::Man(_) => Outputs::default(),
+    }
+}
+
+/// Checks that each output is writable, and is not an input, another output or a file of the
+/// user's. Then removes the command's earlier CI reports.
 pub(super) fn prepare(command: &Command, registry: &Registry) -> Outcome {
-    let mut outputs = Outputs::of(command, registry);
+    let mut outputs = declared(command, registry);
     outputs.files.retain(|(path, _)| !is_stream(path));
 
     check_distinct(&outputs)?;

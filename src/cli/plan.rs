@@ -9,17 +9,18 @@ use hadr_plan::Sampling;
 use hadr_plan::outcome::Status;
 use hadr_report::command_line::program;
 use hadr_report::compare::page::Language;
-use hadr_report::plan::{Report, ci, text};
+use hadr_report::plan::{self, Report, ci, text};
 use hadr_report::pretty;
 
 use super::cache::CacheArgs;
 use super::campaign::step_bar;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, print, print_stderr, write_files};
+use super::common::{Format, OutputArgs, print, print_stderr};
 use super::compare::language;
 use super::compare_targets::ConfidenceArgs;
+use super::outputs::Outputs;
 use super::{Failure, Outcome};
-use crate::plan::{Planner, RUNS_MAX};
+use crate::plan::{Planner, RUNS_MAX, inputs};
 
 const EXIT_STATUS: &str = "\
 Exit status:
@@ -86,6 +87,19 @@ pub(super) struct PlanArgs {
     pub(super) output: OutputArgs,
 }
 
+impl PlanArgs {
+    pub(super) fn outputs(&self) -> Outputs {
+        // The command reports an estate that cannot be read.
+        let estate = inputs::read_file(self.estate.as_deref());
+        let stems = estate.iter().flat_map(|estate| estate.scenario_stems());
+        let scenarios = Vec::from_iter(stems.map(plan::scenario_path));
+
+        let mut names = vec![plan::JSON_FILE, plan::PAGE_FILE, plan::RUNBOOK_FILE];
+        names.extend(scenarios.iter().map(String::as_str));
+        self.ci.outputs().result(&self.out, &names)
+    }
+}
+
 pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
     let (bar, progress) = step_bar(args.output.style.quiet);
     let mut planner = Planner::example().on_progress(progress);
@@ -112,8 +126,7 @@ pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
     bar.finish_and_clear();
     let outcome = args.ci.report_on_error(outcome, planner.title(), planner.reproduce())?;
     let report = Report::new(&outcome, planner.title(), planner.reproduce(), registry);
-    let files = report.files(args.lang).into_iter();
-    write_files(&args.out, &Vec::from_iter(files.map(|(name, text)| (name, text.into_bytes()))))?;
+    args.outputs().write_result(&report.files(args.lang))?;
 
     let results = ci::results(&report);
     args.ci.report(&results)?;

@@ -13,9 +13,10 @@ use hadr_systems::notes::Notes;
 
 use super::Outcome;
 use super::common::{Format, OutputArgs, warn_about_keys};
+use super::outputs::Outputs;
 use super::run_args::RunSpecArgs;
 use super::run_metrics::MetricsArgs;
-use crate::files::write_together;
+use crate::files::authorship::Kind;
 use crate::run_spec::RunSpec;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
@@ -46,6 +47,19 @@ pub(super) struct RunArgs {
 
     #[command(flatten)]
     pub(super) metrics: MetricsArgs,
+}
+
+const JSON_FILE: &str = "run.json";
+
+impl RunArgs {
+    pub(super) fn outputs(&self) -> Outputs {
+        let files = Outputs::default()
+            .file(self.html.clone(), Kind::Html)
+            .file(self.metrics.metrics.clone(), Kind::Metrics)
+            .file(self.metrics.test_path(), Kind::AlertTest);
+        let Some(out) = &self.out else { return files };
+        files.result(out, &[&[JSON_FILE][..], &hadr_report::run::history::FILES].concat())
+    }
 }
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
@@ -99,7 +113,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     }
     let mut files = Vec::from_iter(monitored.iter().flat_map(|all| args.metrics.files(all)));
     if let Some(folder) = &args.out {
-        files.push((folder.join("run.json"), json));
+        files.push((folder.join(JSON_FILE), json));
         let session = spec.open(&scenario, &registry)?;
         let tables = hadr_report::run::history::files(&history, &session);
         files.extend(tables.map(|(name, content)| (folder.join(name), content)));
@@ -114,6 +128,6 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
             hadr_report::run::page::page_with(&record, &notes, trace, charts),
         ));
     }
-    write_together(&files)?;
+    args.outputs().write(files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)
 }

@@ -18,6 +18,8 @@ use super::common::{print, print_stderr};
 use super::replay::{self, Stored};
 use super::run_args::RunSpecArgs;
 use super::{Failure, Outcome, diff};
+use crate::files::authorship::Kind;
+use crate::files::stamp::stamped;
 use crate::files::write_file;
 
 /// What a trace becomes.
@@ -213,6 +215,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         TraceFormat::Shiviz => hadr_report::trace::shiviz::log(&trace, &part),
         TraceFormat::Edn => hadr_report::trace::edn::history(&record, &part),
     };
+    let content = stamped(Kind::Trace, &content, None);
     match &args.output {
         Some(path) => Ok(write_file(path, content)?),
         None => {

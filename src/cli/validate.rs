@@ -17,9 +17,10 @@ use hadr_scenario::{Scenario, Vocabulary};
 use super::cache::CacheArgs;
 use super::campaign::Terminal;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
+use super::outputs::Outputs;
 use super::{Failure, Outcome};
 use crate::compare::replicate::{RUNS_MAX, Replicator};
-use crate::files::{Disk, make_folder, write_files};
+use crate::files::Disk;
 use crate::load::read_scenario;
 
 /// Compare measurements from a real cluster with the simulation
@@ -100,9 +101,16 @@ Exit status:
   3    inconclusive: no disagreement, but too few runs to compare or no fault was injected
   101  internal error (a bug in hadr)";
 
+const FILES: [&str; 2] = ["validation.json", "validation.md"];
+
 impl ValidateArgs {
+    pub(super) fn outputs(&self, registry: &Registry) -> Outputs {
+        let result = Outputs::default().result(&self.out, &FILES);
+        result.plots("plots", || self.experiment_names(registry))
+    }
+
     /// The names of the scenarios that can be loaded.
-    pub(super) fn experiment_names(&self, registry: &Registry) -> Vec<String> {
+    fn experiment_names(&self, registry: &Registry) -> Vec<String> {
         let vocabulary = Vocabulary::of(registry);
         let files = self.measurements.iter().flat_map(|file| self.scenario_of(file));
         let scenarios = files.flat_map(|file| read_scenario(&file, &self.set.sets, &vocabulary));
@@ -171,7 +179,6 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         checkpoint: None,
         reproduce: reproduce.clone(),
     };
-    make_folder(&args.out)?; // Fail before the runs if the directory is not writable.
     let simulated = terminal.replicate(&replicator, plan)?;
     let cases: Vec<_> =
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
@@ -179,14 +186,12 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
 
     let json = hadr_report::pretty(&hadr_report::validate::json::table(&table, &reproduce));
     let document = hadr_report::validate::table::markdown(&table, "plots");
-    let mut files = vec![
-        ("validation.json".to_string(), json.clone().into_bytes()),
-        ("validation.md".to_string(), document.into_bytes()),
-    ];
+    let mut files =
+        Vec::from_iter(FILES.map(String::from).into_iter().zip([json.clone(), document]));
     for (stem, svg) in hadr_report::plots::validation(&table) {
-        files.push((format!("plots/{stem}.svg"), svg.into_bytes()));
+        files.push((format!("plots/{stem}.svg"), svg));
     }
-    write_files(&args.out, &files)?;
+    args.outputs(&registry).write_result(&files)?;
     match args.output.format {
         Format::Json => args.output.print(&json),
         Format::Text => {

@@ -22,12 +22,12 @@ use hadr_systems::notes::Notes;
 
 use super::campaign::{interrupt_flag, progress_bar};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
+use super::outputs::{Outputs, is_hash};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::checkpoint::Checkpoint;
 use crate::compare::availability::FaultFreeCheck;
-use crate::files::authorship::episode_name;
-use crate::files::write_files;
+use crate::files::authorship::{Kind, episode_name};
 use crate::load::{read_assumptions, read_scenario};
 
 /// The episodes of all seeds stay in memory.
@@ -77,7 +77,17 @@ pub(super) struct YearsArgs {
     pub(super) output: OutputArgs,
 }
 
+const JSON_FILE: &str = "summary.json";
+
 impl YearsArgs {
+    pub(super) fn outputs(&self) -> Outputs {
+        if self.parts.shard.is_some() {
+            return Outputs::default().result(&self.out, &[&self.parts.file_name()]);
+        }
+        let result = Outputs::default().result(&self.out, &[JSON_FILE]);
+        result.group("episodes", Kind::Episode, |stem| is_hash(stem, 8))
+    }
+
     fn command(&self, name: &str, flags: &[(&str, String)]) -> String {
         let mut argv = [program(), name, &self.design].map(str::to_string).to_vec();
         let sets = self.set.sets.iter().map(|set| ("--set", set.clone()));
@@ -129,8 +139,8 @@ impl YearsArgs {
         let notes = Notes::of_scenario(design, registry);
         let estimate = estimate(exposures, done);
         let disaster = |run: &EpisodeRun| {
-            let text = serialize::tables(&run.episode.faults(exposures), vocabulary).into_bytes();
-            (format!("episodes/{}", episode_name(&text)), text)
+            let text = serialize::tables(&run.episode.faults(exposures), vocabulary);
+            (format!("episodes/{}", episode_name(text.as_bytes())), text)
         };
         let repeat = |run: &EpisodeRun| {
             let under = ("--under", self.out.join(disaster(run).0).display().to_string());
@@ -144,8 +154,8 @@ impl YearsArgs {
         let mut json = hadr_report::years::json(&design.name, &estimate, &repeat);
         notes::write_to(&notes, &mut json);
         let json = hadr_report::pretty(&self.parts.labelled(json));
-        files.push(("summary.json".to_string(), json.clone().into_bytes()));
-        write_files(&self.out, &files)?;
+        files.push((JSON_FILE.to_string(), json.clone()));
+        self.outputs().write_result(&files)?;
         self.parts.clear_checkpoint();
         match self.output.format {
             Format::Text => {

@@ -3,8 +3,8 @@
 pub(crate) mod authorship;
 pub(crate) mod destination;
 pub(crate) mod guard;
-pub(crate) mod scenario_stamp;
-mod stale_outputs;
+mod signatures;
+pub(crate) mod stamp;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -17,12 +17,15 @@ use hadr_scenario::FileReader;
 use hadr_scenario::syntax::plain_text::is_plain;
 use serde_json::Value;
 
-use self::authorship::{Content, Kind};
 use crate::stored::snapshot::Snapshot;
 use crate::{Error, builtin};
 
 /// The size limit for input files (256 MiB).
 const FILE_BYTES_MAX: u64 = 256 << 20;
+
+/// The templates that `hadr init` writes.
+pub(crate) const INITIAL: &str = include_str!("../cli/init.toml");
+pub(crate) const INITIAL_ESTATE: &str = include_str!("../cli/init-estate.toml");
 
 pub(crate) const SHARED_PATH: &str = "two outputs use this path; choose a different file for each";
 
@@ -106,7 +109,7 @@ pub(crate) fn make_folder(path: &Path) -> Result<(), Error> {
     std::fs::create_dir_all(path).map_err(|error| Error::write(path, error))
 }
 
-/// Writes a file atomically.
+/// Writes a file atomically, and adds no stamp.
 pub(crate) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Error> {
     write_together(&[(path.to_path_buf(), content)])
 }
@@ -124,13 +127,6 @@ pub(crate) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<()
 /// Rewrites a file of the user's. `content` must include all of its present text.
 pub(crate) fn write_extended(path: &Path, content: String) -> Result<(), Error> {
     replace(&[(path.to_path_buf(), content)])
-}
-
-/// Removes an outdated output, if that is what the file is.
-pub(crate) fn remove_own(path: &Path, kind: Kind) {
-    if Content::at(path) == Content::Own(kind) {
-        let _ignored = std::fs::remove_file(path);
-    }
 }
 
 fn write_through(path: &Path, content: &[u8]) -> std::io::Result<()> {
@@ -173,29 +169,4 @@ fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
             let _ignored = std::fs::remove_file(temp_path(path));
         }
     })
-}
-
-/// Writes a result into a folder, and removes what is left of the result that it replaces.
-pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<(), Error> {
-    if let [(name, content)] = files
-        && stale_outputs::find(folder, files).is_empty()
-    {
-        return write_file(&folder.join(name), content);
-    }
-    make_folder(folder)?;
-    // Two campaigns that finish together must not mix their files. The folder itself is not
-    // locked, because the user may hold that lock with flock(1).
-    let lock_path = folder.join(".hadr.lock");
-    let lock = File::options().append(true).create(true).open(&lock_path);
-    let _lock = lock.inspect(|file| drop(file.lock()));
-
-    let stale = stale_outputs::find(folder, files);
-    let files = BTreeMap::from_iter(files.iter().map(|(name, text)| (folder.join(name), text)));
-    let written = write_together(&Vec::from_iter(files));
-
-    stale.iter().filter(|_| written.is_ok()).for_each(|(path, kind)| remove_own(path, *kind));
-    if Content::at(&lock_path) == Content::Nothing {
-        let _ignored = std::fs::remove_file(lock_path);
-    }
-    written
 }

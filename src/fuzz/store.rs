@@ -26,6 +26,8 @@ use hadr_scenario::serialize;
 use hadr_scenario::syntax::overlay::redacted_overlay;
 
 use super::design::Design;
+use crate::files::authorship::Kind;
+use crate::files::stamp::stamped;
 use crate::files::{Disk, write_file};
 use crate::run_spec::RunSpec;
 use crate::stderr::print_stderr;
@@ -157,7 +159,8 @@ impl Design {
             faults: &faults,
             finding,
         };
-        write_file(&path, serialize::finding_file(&page, &self.vocabulary))?;
+        let text = serialize::finding_file(&page, &self.vocabulary);
+        write_file(&path, stamped(Kind::Finding, &text, None))?;
         Ok(path)
     }
 

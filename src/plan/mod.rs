@@ -16,13 +16,14 @@ use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::{Environment, PlanError, Sampling};
 use hadr_report::command_line::{program, quoted};
 use hadr_report::compare::page::Language;
-use hadr_report::plan::Report;
+use hadr_report::plan::{JSON_FILE, Report};
 use hadr_runner::run_cache::RunCache;
 
 use self::inputs::{EXAMPLE_NAME, read_estate, read_file};
 use crate::cache::DiskCache;
 use crate::error::{Error, catch_panic};
 use crate::files::Disk;
+use crate::files::stamp::stamped_result;
 
 /// More runs of one design under one disaster would not fit in memory.
 pub(crate) const RUNS_MAX: u64 = 100_000;
@@ -140,7 +141,7 @@ impl Planner {
             has_plan: (outcome.status != Status::Undecided).then_some(outcome.plan.is_some()),
             is_firm: outcome.is_firm,
             annual_cost: outcome.plan.as_ref().map(|plan| plan.annual_cost),
-            files: report.files(Language::English),
+            files: stamped_result(JSON_FILE, &report.files(Language::English)),
             json: report.json,
             warnings: read_file(self.path.as_deref())?.warnings,
         })

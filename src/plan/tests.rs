@@ -7,8 +7,7 @@ use hadr_runner::run_cache::RunCache;
 use hadr_scenario::assumptions::price_list::PriceList;
 
 use super::inputs::read_file;
-use crate::files::Disk;
-use crate::files::scenario_stamp::INITIAL_ESTATE;
+use crate::files::{Disk, INITIAL_ESTATE};
 
 #[test]
 fn bundled_estates_are_valid() {

@@ -170,6 +170,41 @@ fn files_of_the_same_format_are_kept() {
 }
 
 #[test]
+fn stamp_alone_identifies_an_edited_report() {
+    let folder = inputs();
+    let compare = "compare a.toml kill.toml --runs 2 --out out --junit out/j";
+    folder.expect(compare, 0, "");
+    for (name, start) in [
+        ("out/report.html", "<!doctype html>\n<!-- Written by hadr"),
+        ("out/j", "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<!-- Written by hadr"),
+        ("out/plots/rto-hdfs-meta-write-kill.svg", "<svg "),
+    ] {
+        let written = folder.read(name);
+        assert!(written.starts_with(start), "{name}");
+        folder.file(name, &(String::from_iter(written.split_inclusive('\n').take(2)) + NOTES));
+        folder.expect(compare, 0, "");
+        assert_eq!(folder.read(name), written);
+    }
+}
+
+#[test]
+fn files_of_other_results_are_not_stale() {
+    let folder = inputs();
+    let plot = "plots/rto-hdfs-meta-write-kill.svg";
+    folder.expect("compare a.toml kill.toml --runs 2 --out other", 0, "");
+    folder.expect("compare drill.toml --runs 2 --out out", 0, "");
+    folder.file(&format!("out/{plot}"), &folder.read(&format!("other/{plot}")));
+    folder.expect("run drill.toml --html out/report.html", 0, "");
+    folder.expect("trace drill.toml --format svg -o out/trace.svg", 0, "");
+
+    folder.expect("sweep drill.toml --over fault.0.for=2s,9s --runs 1 --out out", 0, "");
+    assert_eq!(contents(&folder.path("out/plots")).len(), 1);
+    for name in [plot, "report.html", "trace.svg"] {
+        assert!(folder.path("out").join(name).exists(), "{name}");
+    }
+}
+
+#[test]
 fn table_with_an_added_column_is_kept() {
     let folder = inputs();
     let sweep = "sweep drill.toml --over fault.0.for=2s,9s --runs 1 --out out";

@@ -43,7 +43,6 @@ pub(crate) fn fragments(
     fragments.collect()
 }
 
-/// The first line identifies the file as a fragment.
 fn header(file: ConfigFile, rollout: &Rollout, trades: &[String]) -> Vec<String> {
     let ConfigFile { name, .. } = file;
     let mut lines = vec![match file {

@@ -17,7 +17,6 @@ pub(crate) mod jobs;
 mod machines;
 pub mod notes;
 pub mod plan;
-pub mod plan_stamp;
 pub mod plots;
 pub mod run;
 pub mod run_recovery;

@@ -30,8 +30,10 @@ use super::campaign::interrupt_flag;
 use super::ci::CiArgs;
 use super::common::{OutputArgs, SetArgs, print_stderr};
 use super::deadline::Deadline;
+use super::outputs::{Outputs, is_hash};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
+use crate::files::authorship::Kind;
 use crate::fuzz::accepted;
 use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions, Searched};
 use crate::fuzz::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
@@ -201,6 +203,19 @@ fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
 }
 
 impl FuzzArgs {
+    pub(super) fn outputs(&self) -> Outputs {
+        let shard = self.parts.shard.map(|_| self.out.join(self.parts.file_name()));
+        let scores = (!self.score.is_empty()).then(|| self.out.join(score::FILE));
+        let result = self.ci.outputs().result(&self.out, &[]);
+        let mut all = result.file(shard, Kind::JsonLines).file(scores, Kind::Scores);
+        all.extended = self.accept.as_ref().and(self.accepted.as_ref()).map(PathBuf::from);
+
+        // The results determine the names of findings, so any name of that form is at risk.
+        let is_finding = |stem: &str| stem.rsplit_once('-').is_some_and(|(_, it)| is_hash(it, 10));
+        let folders = ["", ABORTED_DIR, UNSHRUNK_DIR].into_iter();
+        folders.fold(all, |all, folder| all.group(folder, Kind::Finding, is_finding))
+    }
+
     pub(super) fn reproduce(&self) -> String {
         let mut argv = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
         let mut add = |flag: &str, value: &str| {

@@ -20,6 +20,8 @@ use super::super::common::print_stderr;
 use crate::files::{Disk, write_file};
 use crate::fuzz::design::{Design, SearchOptions};
 
+pub(super) const FILE: &str = "plants.json";
+
 /// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
 /// (any, if empty).
 pub(super) fn score(
@@ -36,7 +38,7 @@ pub(super) fn score(
             format!("--score {}: no bug name matches; see `hadr list bugs`", prefixes.join(","));
         return Err(Failure::BadInput(message));
     }
-    let file = design.folder.join("plants.json");
+    let file = design.folder.join(FILE);
     let mut cache = read(&file);
     // Cached results are valid only for the same model and fuzzer versions.
     let models: Vec<_> =

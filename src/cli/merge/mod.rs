@@ -222,7 +222,7 @@ fn merge_other_release(command: Command, header: &Value, registry: Registry) -> 
         if let Command::Compare(args) = &command {
             let grid = args.grid(&registry).map(|grid| grid.scenarios).unwrap_or_default();
             if !is_original(grid.iter().flatten().map(|scenario| input_hash(scenario)).collect()) {
-                return records::compare(args);
+                return records::compare(args, &registry);
             }
         } else if let Command::Sweep(args) = &command
             && !args.screen
@@ -230,7 +230,7 @@ fn merge_other_release(command: Command, header: &Value, registry: Registry) -> 
             let grid = args.spec().grid(&Vocabulary::of(&registry));
             if !is_original(grid.iter().flat_map(|grid| &grid.scenarios).map(input_hash).collect())
             {
-                return records::sweep(args);
+                return records::sweep(args, &registry);
             }
         }
     }

@@ -9,6 +9,7 @@ use std::path::Path;
 use hadr_campaign::compare::{Cell, Comparison, Plan};
 use hadr_campaign::summary::summarize;
 use hadr_campaign::sweep::Axis;
+use hadr_core::model::Registry;
 use hadr_report::ci::TestResult;
 use hadr_report::compare::json::with_modes;
 use hadr_report::compare::runs_csv::{Labels, labelled_runs};
@@ -22,14 +23,13 @@ use crate::cli::common::{Format, print_stderr};
 use crate::cli::compare::CompareArgs;
 use crate::cli::sweep::SweepArgs;
 use crate::cli::{Failure, Outcome};
-use crate::files::write_files;
 use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
 const INCONCLUSIVE: &str = "inconclusive: the scenario files have changed or are missing, so \
     objectives were not evaluated; restore them for the full report";
 
-pub(super) fn compare(args: &CompareArgs) -> Outcome {
+pub(super) fn compare(args: &CompareArgs, registry: &Registry) -> Outcome {
     let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs())?;
     let comparison = comparison(cell_names(args, &runs[0]), args.seed, runs)?;
     let summary = summarize(&comparison);
@@ -39,7 +39,7 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
     let json = hadr_report::pretty(&args.parts.labelled(json));
     let labels = Labels { release: args.parts.release(), modes: &modes, ..Labels::default() };
     let files = [("summary.json", json.clone()), ("runs.csv", labelled_runs(&comparison, &labels))];
-    write_files(&args.folder.out, &files.map(|(name, text)| (name.into(), text.into_bytes())))?;
+    args.outputs(registry).write_result(&files.map(|(name, text)| (name.into(), text)))?;
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let options = TextOptions { paint: args.output.paint(), details: true };
     args.output.print(&match args.output.format {
@@ -60,7 +60,7 @@ pub(super) fn compare(args: &CompareArgs) -> Outcome {
     Err(Failure::Status(3))
 }
 
-pub(super) fn sweep(args: &SweepArgs) -> Outcome {
+pub(super) fn sweep(args: &SweepArgs, registry: &Registry) -> Outcome {
     if args.output.format == Format::Json {
         let message = "--format json needs the sweep's scenario files, which have changed or are \
                        missing; restore them, or omit the flag";
@@ -78,7 +78,7 @@ pub(super) fn sweep(args: &SweepArgs) -> Outcome {
             ..Labels::default()
         },
     );
-    write_files(&args.out, &[("runs.csv".to_string(), csv.into_bytes())])?;
+    args.outputs(registry).write_result(&[("runs.csv".to_string(), csv)])?;
     let names = Vec::from_iter(axes.iter().map(Axis::name));
     args.output.print(&hadr_report::sweep::table(
         &summarize(&comparison),

@@ -25,16 +25,16 @@ use serde_json::json;
 use super::cache::CacheArgs;
 use super::campaign::{Terminal, was_interrupted};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
+use super::outputs::Outputs;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::checkpoint::{Checkpoint, input_hash};
 use crate::compare::replicate::{RUNS_MAX, Replicator};
-use crate::files::write_files;
 use crate::mode::Mode;
 use crate::sweep::{SweepGrid, SweepSpec};
 
 /// The files of a sweep, besides its plots.
-pub(super) const FILES: [&str; 4] = ["runs.csv", "summary.csv", "summary.json", "manifest.json"];
+const FILES: [&str; 4] = ["runs.csv", "summary.csv", "summary.json", "manifest.json"];
 
 /// Vary parameters of a design and measure their effect on RTO and RPO
 ///
@@ -92,6 +92,23 @@ pub(super) struct SweepArgs {
 }
 
 impl SweepArgs {
+    pub(super) fn outputs(&self, registry: &Registry) -> Outputs {
+        let result = |names: &[&str]| Outputs::default().result(&self.out, names);
+        match self.parts.shard {
+            Some(_) => result(&[&self.parts.file_name()]),
+            None if self.screen => result(&[]),
+            None => result(&FILES).plots("", || self.plot_names(registry)),
+        }
+    }
+
+    fn plot_names(&self, registry: &Registry) -> Vec<String> {
+        let grid = self.spec().grid(&Vocabulary::of(registry));
+        let loads = grid.iter().flat_map(|grid| &grid.scenarios).flat_map(|it| &it.loads);
+        let names =
+            loads.flat_map(|it| ["rto", "rpo"].map(|kind| format!("{kind}-{}", it.service)));
+        names.chain(["failovers".to_string()]).collect()
+    }
+
     pub(super) fn spec(&self) -> SweepSpec<'_> {
         SweepSpec {
             files: &self.files,
@@ -183,8 +200,8 @@ impl SweepArgs {
             hadr_report::pretty(&self.parts.self_contained(manifest)),
         ];
         let files = FILES.map(str::to_string).into_iter().zip(contents).chain(results.plots());
-        let files = Vec::from_iter(files.map(|(name, text)| (name, text.into_bytes())));
-        write_files(&self.out, &files)?;
+        let files = Vec::from_iter(files);
+        self.outputs(registry).write_result(&files)?;
         self.parts.clear_checkpoint();
 
         warn_about_stale_plots(&self.out, &files);
@@ -252,7 +269,7 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
 }
 
 /// Warns about other plots in the folder, which could be mistaken for current results.
-fn warn_about_stale_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
+fn warn_about_stale_plots(folder: &Path, written: &[(String, String)]) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let mut older =
         Vec::from_iter(entries.filter_map(|entry| entry.file_name().into_string().ok()));

@@ -11,7 +11,6 @@ use super::wording::{self, number};
 use super::{Report, scenarios};
 use crate::compare::figures::{exact, figure, time};
 use crate::format::markdown::text;
-use crate::plan_stamp::{self, Syntax};
 
 /// What to do, and how long it is expected to take.
 type Step = (String, String);
@@ -25,7 +24,7 @@ struct Runbook<'a> {
 pub(super) fn runbook(report: &Report<'_>) -> String {
     let title = format!("# DR runbook: {}\n\n", text(report.title));
     let Some(plan) = report.shown() else {
-        return plan_stamp::stamped(Syntax::Markdown, &format!("{title}No plan was found.\n"));
+        return format!("{title}No plan was found.\n");
     };
     let mut runbook = Runbook { plan, assumptions: &report.outcome.assumptions, text: title };
     if !plan.relaxed_targets.is_empty() {
@@ -65,7 +64,7 @@ pub(super) fn runbook(report: &Report<'_>) -> String {
             scenarios::compare_command(report, application).join(" \\\n  ")
         );
     }
-    plan_stamp::stamped(Syntax::Markdown, &(runbook.text + "```\n"))
+    runbook.text + "```\n"
 }
 
 fn result(application: &ApplicationPlan, disaster: Disaster) -> Option<&DisasterResult> {

@@ -6,7 +6,6 @@ use hadr_scenario::serialize::text;
 use super::{Report, scenario_path, wording};
 use crate::command_line::{program, quoted};
 use crate::compare::figures::{paragraph, time};
-use crate::plan_stamp::{self, Syntax};
 
 /// The command that repeats the application's confirmation, from the output folder.
 pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan) -> Vec<String> {
@@ -68,11 +67,10 @@ pub(super) fn scenario(report: &Report<'_>, plan: &Plan, application: &Applicati
     });
     let command = compare_command(report, application).join(" \\\n#     ");
     let about = format!("{}: {}.", application.name, wording::build(application));
-    let body = format!(
+    format!(
         "{}#\n#   {command}\n\nabout = {}\n\n{}",
         String::from_iter(comments),
         text(&about),
         application.scenario_text
-    );
-    plan_stamp::stamped(Syntax::Toml, &body)
+    )
 }

@@ -34,7 +34,6 @@ pub(super) fn page(document: &Value, language: Language) -> String {
     let mut texts = parse(comparison::TEXTS);
     texts.extend(parse(TEXTS));
     let parts = [
-        // The comparison's palette comes first, because `files::authorship` looks for it there.
         ("style", comparison::STYLES.concat() + STYLE),
         ("texts", html::embed_json(&Value::Object(texts))),
         ("data", html::embed_json(document)),
