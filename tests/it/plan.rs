@@ -127,6 +127,53 @@ fn explains_a_conflict_and_offers_the_closest_plan() {
     assert!(folder.read("out/runbook.md").contains("does not meet the estate's targets"));
 }
 
+/// Needs only backups of 300 TB in the other site.
+fn archive(options: &str, link: &str) -> String {
+    let targets = "targets.site = { rto = \"365d\", rpo = \"48h\" }\n";
+    [options, SITES, link, &application("archive", "kafka", 300, ["any", "any"], targets)].concat()
+}
+
+#[test]
+fn buys_the_bandwidth_for_the_first_copy() {
+    // 300 TB are 2,400,000 Gbit, and 1 TB a day takes 0.0926 Gbit/s of the link. 30 days need
+    // 0.926 + 0.0926 Gbit/s, so 1 Gbit/s is too little, and 90 days need 0.309 + 0.0926 Gbit/s.
+    for (option, gbit_s, days) in [
+        ("", 2.0, 14.6),
+        ("first_copy = \"90d\"\n", 0.5, 68.2),
+        ("first_copy = \"any\"\n", 0.2, 258.6),
+    ] {
+        let (text, document) = plan(&Folder::new(), &archive(option, ""), "--runs 1", 0);
+        let link = &document["plan"]["sites"][1]["link"];
+        assert_eq!(link["gbit_s"], gbit_s, "{text}");
+        assert!((link["first_copy_s"].as_f64().unwrap() / 86_400.0 - days).abs() < 0.05, "{link}");
+        let has_risk = document["plan"]["risks"].to_string().contains("slow-first-copy");
+        assert_eq!(has_risk, 30.0 < days);
+    }
+
+    let folder = Folder::new();
+    folder.file("e.toml", &archive("first_copy = \"0\"\n", ""));
+    folder.expect("plan e.toml", 2, "e.toml:1");
+}
+
+#[test]
+fn slow_fixed_link_is_a_conflict_with_a_way_out() {
+    let folder = Folder::new();
+    let link = |rate| format!("[[link]]\nto = \"far\"\nbandwidth = {rate:?}\nupgradable = false\n");
+    let (text, document) = plan(&folder, &archive("", &link("0.5 Gbit/s")), "--runs 1", 1);
+    assert!(text.contains("archive: first copy 30 d") && text.contains("first_copy"), "{text}");
+    let cause = json!({"first-copy": {"site": "far", "gbit_s": 0.5, "needed_gbit_s": 1.02}});
+    let remedy = json!({
+        "application": "archive", "measure": "first-copy", "class": null, "limit_s": 90.0 * 86_400.0
+    });
+    assert_eq!(document["conflicts"].as_array().unwrap().len(), 1);
+    assert_eq!(document["conflicts"][0]["cause"], cause);
+    assert_eq!(document["conflicts"][0]["remedy"], remedy);
+    assert_eq!(document["closest_plan"]["relaxed_targets"], json!([remedy]));
+
+    plan(&folder, &archive("first_copy = \"90d\"\n", &link("0.5 Gbit/s")), "--runs 1", 0);
+    plan(&folder, &archive("", &link("1.02 Gbit/s")), "--runs 1", 0);
+}
+
 #[test]
 fn too_few_runs_leave_it_undecided() {
     let estate = "site = [{ name = \"main\" }]\n".to_owned()

@@ -32,6 +32,8 @@ pub(crate) const BACKUP_INTERVALS: [SimDuration; 9] = [
 ];
 const RETENTION_DAYS: [u64; 6] = [7, 14, 30, 90, 180, 365];
 
+/// The default limit on the first copy over a link. A longer one is listed as a risk.
+pub(crate) const FIRST_COPY: SimDuration = minutes(30 * 24 * 60);
 /// The length of `main-isolated`.
 pub(crate) const ISOLATION: SimDuration = minutes(30);
 /// The time after which operators act in `files-deleted` and `ransomware`.
@@ -175,6 +177,16 @@ impl Route {
     }
 }
 
+/// The time to fill the copies that cross a link, with the bandwidth that the daily change leaves.
+pub(crate) fn first_copy_time(subjects: &[Subject<'_>], link: usize, gbit_s: f64) -> SimDuration {
+    let copied_tb = subjects.iter().map(|subject| {
+        let copies = subject.copies_by_link().filter(|(own, _)| *own == link).count();
+        copies as f64 * subject.application.data_tb
+    });
+    let mean_gbit_s: f64 = subjects.iter().map(|subject| subject.mean_link_use()[link]).sum();
+    transfer_time(copied_tb.sum(), gbit_s - mean_gbit_s)
+}
+
 /// One application under one choice.
 #[derive(Clone, Copy)]
 pub(crate) struct Subject<'a> {
@@ -296,6 +308,17 @@ impl Subject<'_> {
 
     pub(crate) fn mean_link_use(&self) -> Links {
         self.link_use_at(1.0, 1.0)
+    }
+
+    /// The bandwidth that it takes of each link to finish the first copy within `limit`. The daily
+    /// change flows meanwhile, at its mean rate.
+    pub(crate) fn first_copy_use(&self, limit: Option<SimDuration>) -> Links {
+        let days = limit.map_or(f64::INFINITY, |limit| seconds(limit) / 86_400.0);
+        let mut used = self.mean_link_use();
+        for (link, _) in self.copies_by_link() {
+            used[link] += gbit_s(self.application.data_tb / days);
+        }
+        used
     }
 
     fn link_use_at(&self, replication_factor: f64, backup_factor: f64) -> Links {

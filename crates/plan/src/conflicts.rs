@@ -4,7 +4,9 @@ use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
-use crate::arithmetic::{ISOLATION, Source, seconds};
+use crate::arithmetic::{ISOLATION, Source, Subject, seconds};
+use crate::choice::Candidate;
+use crate::cost::link_options;
 use crate::design::{Home, Shape, System, Timeouts, one_way_latency};
 use crate::estate::{Estate, Measure, Target, Targets, ladder};
 use crate::lessons::Evidence;
@@ -27,8 +29,11 @@ pub(crate) struct Relaxation {
     clashes: Vec<Clash>,
 }
 
+/// Leaves out the first copy. If that is too slow, the way out is more time or bandwidth, never to
+/// give up the target that needs the copy.
 pub(crate) fn members_of(at: usize, targets: &Targets) -> Vec<Member> {
-    targets.iter().map(|(target, limit)| (at, target, limit)).collect()
+    let members = targets.iter().filter(|(target, _)| *target != Target::FIRST_COPY);
+    members.map(|(target, limit)| (at, target, limit)).collect()
 }
 
 fn has_plan(search: &Search<'_>, members: &[Member], only: Option<(usize, Protection)>) -> bool {
@@ -72,9 +77,11 @@ fn remedy(search: &Search<'_>, members: &[Member]) -> Option<(Member, Option<Sim
     options.min_by(|one, two| ratio(one).total_cmp(&ratio(two)))
 }
 
-/// Resolves the conflicts within each application, and then those between them.
+/// Resolves the conflicts within each application, and then those between them, and then gives the
+/// first copy the time that it needs.
 pub(crate) fn relax(search: &Search<'_>, own: &[Targets]) -> Relaxation {
-    let (mut targets, mut clashes) = (own.to_vec(), Vec::new());
+    let mut targets = with_first_copy(own, None);
+    let mut clashes = Vec::new();
     for scope in (0..own.len()).map(|at| at..at + 1).chain(std::iter::once(0..own.len())) {
         loop {
             let all = Vec::from_iter(scope.clone().flat_map(|at| members_of(at, &targets[at])));
@@ -89,7 +96,21 @@ pub(crate) fn relax(search: &Search<'_>, own: &[Targets]) -> Relaxation {
             clashes.push(Clash { members, remedy });
         }
     }
-    Relaxation { targets: Some(tightened(search, own, targets)), clashes }
+    let targets = tightened(search, own, targets);
+
+    let asked = search.estate.first_copy().into_iter();
+    let steps = asked.flat_map(|limit| [vec![limit], ladder(Measure::FirstCopy, limit)].concat());
+    let steps = Vec::from_iter(steps);
+    let is_too_short =
+        |step: &SimDuration| !search.has_plan(Query::of(&with_first_copy(&targets, Some(*step))));
+    let first_copy = steps.get(steps.partition_point(is_too_short)).copied();
+    Relaxation { targets: Some(with_first_copy(&targets, first_copy)), clashes }
+}
+
+fn with_first_copy(targets: &[Targets], limit: Option<SimDuration>) -> Vec<Targets> {
+    let mut targets = targets.to_vec();
+    targets.iter_mut().for_each(|own| own.set(Target::FIRST_COPY, limit));
+    targets
 }
 
 /// A later relaxation can make an earlier one unnecessary, so each is taken back as far as it can.
@@ -175,10 +196,40 @@ pub(crate) fn explain(search: &Search<'_>, own: &[Targets]) -> Vec<Conflict> {
                 remedy: Some(limit(estate, *at, *target, *to)),
             }
         }));
-    if targets.is_none() {
-        conflicts.push(Conflict { targets: Vec::new(), cause: cause(&[]), remedy: None });
-    }
+    conflicts.extend(match targets {
+        Some(relaxed) => slow_first_copy(search, &relaxed),
+        None => Some(Conflict { targets: Vec::new(), cause: cause(&[]), remedy: None }),
+    });
     conflicts
+}
+
+/// Names the link for whose sake `relaxed` allows a longer first copy, if it does.
+fn slow_first_copy(search: &Search<'_>, relaxed: &[Targets]) -> Option<Conflict> {
+    let estate = search.estate;
+    let allowed = relaxed[0].get(Target::FIRST_COPY);
+    let asked = Some(estate.first_copy()).filter(|asked| *asked != allowed)?;
+    let Candidate { frame, choices, .. } = &search.cheapest(Query::of(relaxed)).candidate?;
+    let uses =
+        Vec::from_iter(estate.applications.iter().zip(choices).map(|(application, choice)| {
+            Subject { estate, application, frame, choice: *choice }.first_copy_use(asked)
+        }));
+
+    frame.link_sites().into_iter().enumerate().find_map(|(link, site)| {
+        let (gbit_s, _) = *link_options(estate, site).last()?;
+        let needed: f64 = uses.iter().map(|used| used[link]).sum();
+        let site = estate.sites[site.filter(|_| gbit_s < needed)?].name.clone();
+        let users = Vec::from_iter((0..uses.len()).filter(|at| 0.0 < uses[*at][link]));
+        Some(Conflict {
+            targets: users.iter().map(|at| limit(estate, *at, Target::FIRST_COPY, asked)).collect(),
+            // It is rounded up, so that a link of the stated bandwidth is enough.
+            cause: Cause::FirstCopy {
+                site,
+                gbit_s,
+                needed_gbit_s: (needed * 100.0).ceil() / 100.0,
+            },
+            remedy: Some(limit(estate, users[0], Target::FIRST_COPY, allowed)),
+        })
+    })
 }
 
 /// Only a stretched cluster slows writes, so it is what the other members need.

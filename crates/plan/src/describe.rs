@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::internal::transfer_time;
 use hadr_campaign::recovery::Seconds;
 
+use crate::arithmetic::first_copy_time;
 use crate::arithmetic::whole;
 use crate::choice::{RemoteBackups, Resumption};
 use crate::conflicts::limit;
@@ -120,10 +120,7 @@ fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
         let gbit_s = candidate.links[link];
         let options = cost::link_options(estate, Some(site));
         let mean_gbit_s: f64 = parts.iter().map(|part| part.subject.mean_link_use()[link]).sum();
-        let copied_tb = parts.iter().map(|Part { subject, .. }| {
-            subject.copies_by_link().filter(|copy| copy.0 == link).count() as f64
-                * subject.application.data_tb
-        });
+        let subjects = Vec::from_iter(parts.iter().map(|part| part.subject));
         Some(LinkPlan {
             gbit_s: gbit_s.is_finite().then_some(gbit_s),
             existing_gbit_s: estate.sites[site].link.map(|link| link.gbit_s),
@@ -132,7 +129,7 @@ fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
             mean_gbit_s,
             first_copy_s: gbit_s
                 .is_finite()
-                .then(|| Seconds(transfer_time(copied_tb.sum(), gbit_s - mean_gbit_s))),
+                .then(|| Seconds(first_copy_time(&subjects, link, gbit_s))),
         })
     };
 

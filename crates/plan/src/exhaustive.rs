@@ -1,6 +1,8 @@
 //! A search without pruning, against which tests check the real one.
 
-use crate::arithmetic::Subject;
+use hadr_core::engine::time::SimDuration;
+
+use crate::arithmetic::{Subject, first_copy_time};
 use crate::choice::{Candidate, Choice, Frame};
 use crate::cost::{self, Costs};
 use crate::design::Timeouts;
@@ -12,8 +14,9 @@ use crate::search::load;
 use crate::verdicts::{Stop, test};
 use crate::{Environment, PlanError, Sampling};
 
-/// Every plan whose links can carry its copies, cheapest first.
+/// Every plan whose links can make and carry its copies, cheapest first.
 pub(crate) fn all_candidates(estate: &Estate, costs: &Costs) -> Vec<Candidate> {
+    let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
     let mut all = Vec::new();
     for frame in &Frame::all(estate, [Timeouts::Default, Timeouts::Tuned]) {
         let mut combinations = vec![Vec::new()];
@@ -42,10 +45,11 @@ pub(crate) fn all_candidates(estate: &Estate, costs: &Costs) -> Vec<Candidate> {
                 remote.iter().flat_map(|one| partner.iter().map(move |two| (one, two)))
             {
                 let links = [one.0, two.0];
-                if [0, 1]
-                    .iter()
-                    .all(|link| load(subjects.iter().map(Subject::link_use), links, *link) <= 1.0)
-                {
+                let suffices = |link: usize| {
+                    load(subjects.iter().map(Subject::link_use), links, link) <= 1.0
+                        && first_copy_time(&subjects, link, links[link]) <= first_copy_max
+                };
+                if suffices(0) && suffices(1) {
                     let choices = subjects.iter().map(|subject| subject.choice).collect();
                     all.push(Candidate {
                         frame: *frame,

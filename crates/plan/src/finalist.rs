@@ -52,7 +52,7 @@ impl Computed {
     pub(crate) fn added(&self, measure: Measure) -> SimDuration {
         match measure {
             Measure::Rto => self.scale_up.saturating_add(self.restore_wait),
-            Measure::Rpo | Measure::WriteLatency => self.link_lag,
+            Measure::Rpo | Measure::WriteLatency | Measure::FirstCopy => self.link_lag,
         }
     }
 }

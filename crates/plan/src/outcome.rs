@@ -361,6 +361,12 @@ pub enum Cause {
     /// Even one site misses the limit on write latency, which applies to whole HDFS files.
     FileLatency,
     FixedLink,
+    /// The link to `site` has at most `gbit_s`, which is too little for the first copy.
+    FirstCopy {
+        site: String,
+        gbit_s: f64,
+        needed_gbit_s: f64,
+    },
     SynchronousDistance,
     Kudu,
     /// The application's `protection` excludes the other options.

@@ -4,12 +4,12 @@ use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
+use crate::arithmetic::FIRST_COPY;
 use crate::describe::Answer;
 use crate::design::System;
 use crate::outcome::{ApplicationPlan, Basis, Measured, Risk, RiskKind, SitePlan};
 use crate::{Disaster, Protection, what_if};
 
-const SLOW_COPY: SimDuration = SimDuration::from_secs(30 * 86_400);
 const LONG_DEGRADATION: SimDuration = SimDuration::from_secs(300);
 const FREQUENT_BACKUP: SimDuration = SimDuration::from_secs(3_600);
 
@@ -79,8 +79,9 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
         }
     }
 
+    // The search keeps to the default limit, so this takes a longer `first_copy`.
     let mut copies = sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s);
-    if copies.any(|time| SLOW_COPY < time.0) {
+    if copies.any(|time| FIRST_COPY < time.0) {
         risks.push(Risk {
             kind: RiskKind::SlowFirstCopy,
             applications: Vec::new(),

@@ -108,6 +108,11 @@ impl Estate {
         self.applications.iter().map(|application| application.targets).collect()
     }
 
+    /// The limit on the first copy over a link, which all applications share.
+    pub(crate) fn first_copy(&self) -> Option<SimDuration> {
+        self.applications[0].targets.get(Target::FIRST_COPY)
+    }
+
     pub(crate) const fn can_stretch_to(&self, site: &Site) -> bool {
         site.km <= self.options.synchronous_km
     }

@@ -17,6 +17,7 @@ use super::{
     notation, other_format_error, units,
 };
 use crate::Protection;
+use crate::arithmetic::FIRST_COPY;
 use crate::design::{Operators, REGION_KM, System, Systems};
 
 pub const SITES_MAX: usize = 6;
@@ -30,13 +31,14 @@ const DETECT_CORRUPTION: SimDuration = SimDuration::from_secs(3 * 86_400);
 const OPERATOR_TIME_MAX: SimDuration = SimDuration::from_secs(4 * 3_600);
 
 /// The fields that belong above the first table.
-const OPTIONS: [&str; 9] = [
+const OPTIONS: [&str; 10] = [
     "prices",
     "config",
     "kerberos",
     "allow_divergence",
     "peak_factor",
     "restore_bandwidth",
+    "first_copy",
     "witness_distance",
     "synchronous_distance",
     "immutability_surcharge",
@@ -347,7 +349,7 @@ fn application(own: Fields<'_>, top: Fields<'_>, name: String, line: usize) -> R
         capacity_after_failover: capacity(own)?.or(capacity(top)?).unwrap_or(1.0),
         retention: retention(own)?.or(retention(top)?).unwrap_or_default(),
         protections: own.optional("protection", protections)?.unwrap_or(Protection::ALL.into()),
-        targets: targets(own)?,
+        targets: targets(own, top)?,
     })
 }
 
@@ -400,7 +402,15 @@ fn limit(node: &Node) -> Read<Option<SimDuration>> {
     }
 }
 
-fn targets(application: Fields<'_>) -> Read<Targets> {
+/// `None` for no limit.
+fn first_copy(node: &Node) -> Read<Option<SimDuration>> {
+    // No bandwidth is enough for a limit of 0.
+    let time = limit(node).ok().filter(|time| *time != Some(SimDuration::ZERO));
+    let what = "a duration above 0 and up to ten years, such as \"90d\", or \"any\" for no limit";
+    time.ok_or_else(|| expected(node, what))
+}
+
+fn targets(application: Fields<'_>, top: Fields<'_>) -> Read<Targets> {
     const MEASURES: [(Measure, &str); 2] = [(Measure::Rto, "rto"), (Measure::Rpo, "rpo")];
     let names = Vec::from_iter(ClassTargets::CLASSES.iter().map(|class| class.name()));
     let by_class = application.optional("targets", |node| table(node, "`targets`", &names))?;
@@ -421,5 +431,7 @@ fn targets(application: Fields<'_>) -> Read<Targets> {
         }
     }
     targets.set(Target::WRITE_LATENCY, application.optional("write_latency", limit)?.flatten());
+    let first_copy = top.optional("first_copy", first_copy)?;
+    targets.set(Target::FIRST_COPY, first_copy.unwrap_or(Some(FIRST_COPY)));
     Ok(targets)
 }

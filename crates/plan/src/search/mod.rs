@@ -184,5 +184,6 @@ impl<'a> Search<'a> {
 }
 
 fn most_partner_use(needs: &[Need]) -> f64 {
-    needs.iter().map(|need| need.link_use[crate::choice::PARTNER]).fold(0.0, f64::max)
+    let uses = needs.iter().flat_map(|need| [need.link_use, need.first_copy_use]);
+    uses.map(|used| used[crate::choice::PARTNER]).fold(0.0, f64::max)
 }

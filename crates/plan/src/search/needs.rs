@@ -13,6 +13,8 @@ pub(super) struct Need {
     pub(super) choice: Choice,
     pub(super) cost: u64,
     pub(super) link_use: Links,
+    /// What it takes of each link until the first copy is done.
+    pub(super) first_copy_use: Links,
     /// The highest load of the remote link at which its RPO holds.
     pub(super) load_max: f64,
     /// By queue: the restore, and the time by which it must be done.
@@ -29,8 +31,14 @@ impl Need {
     ) -> Option<Need> {
         known.is_usable(targets.get(Target::WRITE_LATENCY)).then_some(())?;
         let choice = subject.choice;
-        let mut need =
-            Need { choice, cost, link_use: subject.link_use(), load_max: 1.0, restores: [None; _] };
+        let mut need = Need {
+            choice,
+            cost,
+            link_use: subject.link_use(),
+            first_copy_use: subject.first_copy_use(targets.get(Target::FIRST_COPY)),
+            load_max: 1.0,
+            restores: [None; _],
+        };
         for disaster in Disaster::for_design(&subject.shape(), targets) {
             let allowance = |measure| {
                 known.allowance(
@@ -59,9 +67,11 @@ impl Need {
                 other.is_some_and(|it| own.crosses_link <= it.0.crosses_link && it.1 <= deadline)
             })
         };
+        let takes_no_more = |own: Links, other: Links| own[0] <= other[0] && own[1] <= other[1];
         self.cost <= other.cost
             && other.load_max <= self.load_max
-            && self.link_use.iter().zip(other.link_use).all(|(own, other)| *own <= other)
+            && takes_no_more(self.link_use, other.link_use)
+            && takes_no_more(self.first_copy_use, other.first_copy_use)
             && self.restores.iter().zip(&other.restores).all(is_easier)
     }
 }

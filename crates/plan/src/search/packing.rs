@@ -21,6 +21,7 @@ struct Item {
     choice: Choice,
     cost: u64,
     link_use: Links,
+    first_copy_use: Links,
     load_max: f64,
     /// By queue: the duration and the deadline.
     restores: [(SimDuration, SimDuration); Queue::ALL.len()],
@@ -33,8 +34,8 @@ impl Item {
             Some((it, deadline)) => (it.duration(estate, data_tb, links[REMOTE]), deadline),
             None => (SimDuration::ZERO, SimDuration::MAX),
         });
-        let Need { choice, cost, link_use, load_max, .. } = *need;
-        let item = Item { choice, cost, link_use, load_max, restores };
+        let Need { choice, cost, link_use, first_copy_use, load_max, .. } = *need;
+        let item = Item { choice, cost, link_use, first_copy_use, load_max, restores };
         let is_in_time = restores.iter().all(|(duration, deadline)| duration <= deadline);
         (is_in_time && links_suffice(&[item], links)).then_some(item)
     }
@@ -45,10 +46,12 @@ impl Item {
             let [own, other] = [self, other].map(|item| item.restores[queue]);
             (own.0.min(other.0), own.1.max(other.1))
         };
+        let least = |own: Links, other: Links| [0, 1].map(|link| own[link].min(other[link]));
         Item {
             choice: self.choice,
             cost: self.cost.min(other.cost),
-            link_use: std::array::from_fn(|link| self.link_use[link].min(other.link_use[link])),
+            link_use: least(self.link_use, other.link_use),
+            first_copy_use: least(self.first_copy_use, other.first_copy_use),
             load_max: self.load_max.max(other.load_max),
             restores: std::array::from_fn(both),
         }
@@ -62,7 +65,9 @@ pub(crate) fn load(uses: impl Iterator<Item = Links>, links: Links, link: usize)
 
 fn links_suffice(items: &[Item], links: Links) -> bool {
     let loads = [0, 1].map(|link| load(items.iter().map(|item| item.link_use), links, link));
-    loads.iter().all(|load| *load <= 1.0) && items.iter().all(|item| loads[REMOTE] <= item.load_max)
+    let first_copy_load = |link| load(items.iter().map(|item| item.first_copy_use), links, link);
+    (0..links.len()).all(|link| loads[link] <= 1.0 && first_copy_load(link) <= 1.0)
+        && items.iter().all(|item| loads[REMOTE] <= item.load_max)
 }
 
 pub(super) struct Packing<'a> {

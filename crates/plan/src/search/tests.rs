@@ -8,7 +8,7 @@ use proptest::sample::select;
 
 use super::*;
 use crate::Disaster;
-use crate::arithmetic::whole;
+use crate::arithmetic::{first_copy_time, whole};
 use crate::conflicts::relax;
 use crate::cost::Fleet;
 use crate::estate::{Application, Configuration, EstateFile, ExistingLink, Measure, Target};
@@ -98,8 +98,15 @@ fn is_within_targets(estate: &Estate, candidate: &Candidate) -> bool {
                     subject.route(disaster).is_some_and(|route| route.fixed <= limit)
                 })
         });
-    survives
-        && Finalist::new(estate, candidate, &targets, &lessons).parts.iter().all(|part| {
+    if !survives {
+        return false;
+    }
+
+    let parts = Finalist::new(estate, candidate, &targets, &lessons).parts;
+    let subjects = Vec::from_iter(parts.iter().map(|part| part.subject));
+    let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
+    (0..2).all(|link| first_copy_time(&subjects, link, candidate.links[link]) <= first_copy_max)
+        && parts.iter().all(|part| {
             part.computed.iter().all(|it| {
                 let limit = |measure| part.targets.limit(measure, it.disaster.class());
                 it.rto <= limit(Measure::Rto) && it.rpo <= limit(Measure::Rpo)
@@ -190,10 +197,22 @@ proptest! {
 }
 
 #[test]
+fn first_copy_also_sizes_the_link_to_the_partner() {
+    let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\nrto = \"any\"\n\
+                rpo = \"0\"\ntargets.logical = \"any\"\n";
+    let estate = estate(&[200, 1_500], &[(0, lake.to_owned())]);
+    let found = cheapest(&estate, &Lessons::default()).unwrap();
+    // 1,000 TB in 30 days and 1 TB a day are 3.18 Gbit/s.
+    assert_eq!(found.links[found.frame.partner_link()], 4.0);
+}
+
+#[test]
 fn a_near_miss_buys_bandwidth_instead_of_another_design() {
     let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\n\
                 rto = \"any\"\nrpo = \"48h\"\ntargets.logical.rto = \"93d\"\n";
-    let estate = estate(&[600], &[(0, lake.to_owned())]);
+    let mut estate = estate(&[600], &[(0, lake.to_owned())]);
+    // The restore must be what sets the bandwidth.
+    estate.applications[0].targets.set(Target::FIRST_COPY, None);
     let mut lessons = Lessons::default();
     let first = cheapest(&estate, &lessons).unwrap();
     assert_eq!(first.links[0], 1.0, "1 PB takes 92.6 days at 1 Gbit/s");

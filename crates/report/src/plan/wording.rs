@@ -31,6 +31,7 @@ pub(super) const fn measure(measure: Measure) -> &'static str {
         Measure::Rto => "RTO",
         Measure::Rpo => "RPO",
         Measure::WriteLatency => "write latency",
+        Measure::FirstCopy => "first copy",
     }
 }
 
@@ -299,6 +300,12 @@ fn cause(cause: &Cause, outcome: &Outcome) -> String {
                 .to_owned()
         }
         Cause::FixedLink => "The existing link is too slow, and is not upgradable.".to_owned(),
+        Cause::FirstCopy { site, gbit_s, needed_gbit_s } => format!(
+            "The link to {site} has at most {} Gbit/s, and the first copy needs {} Gbit/s. Upgrade \
+             the link, or raise first_copy.",
+            number(*gbit_s),
+            number(*needed_gbit_s)
+        ),
         Cause::Kudu => {
             "Kudu is copied by periodic jobs, and cannot be stretched with a witness.".to_owned()
         }

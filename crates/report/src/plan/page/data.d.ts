@@ -1,6 +1,6 @@
 // The parts of `hadr.plan/1` that the page reads. crates/plan/src/outcome.rs describes the fields.
 
-type Measure = 'rto' | 'rpo' | 'write-latency';
+type Measure = 'rto' | 'rpo' | 'write-latency' | 'first-copy';
 type Basis = 'simulated' | 'computed' | 'assumed';
 type Timeouts = 'default' | 'tuned';
 type CostParts = Record<string, number>;
