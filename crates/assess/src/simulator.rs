@@ -45,11 +45,14 @@ impl Simulator<'_> {
         let registry = &self.evaluator.registry;
         let vocabulary = Vocabulary::of(registry);
         let prices = PriceList::default();
-        let mut cases =
-            Vec::from_iter(failures.iter().map(|StandardFailure { disaster, .. }| {
-                let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
-                Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
-            }));
+        let mut separated = design.clone();
+        separate_clients(&mut separated.topology);
+        let mut cases = Vec::from_iter(failures.iter().map(|failure| {
+            let design = if failure.is_of_place() { &separated } else { design };
+            let disaster = &failure.disaster;
+            let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
+            Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
+        }));
         self.evaluator.extend(step, &mut cases, seeds)?;
 
         let outcomes = self.evaluator.each(step, cases.len(), |at| {
