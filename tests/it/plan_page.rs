@@ -178,3 +178,20 @@ fn answer_prints_on_the_first_page() {
     let pages = printed_pages(&PLANNED);
     assert!((2..=6).contains(&pages), "{pages} pages");
 }
+
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn durations_read_as_on_the_screen() {
+    // Both sides of each change of unit or precision, and halves that must round up.
+    let limits_ms = [10, 1_000, 10_000, 120_000, 600_000, 7_200_000, 172_800_000, 259_200_000];
+    let near_limits = limits_ms.into_iter().flat_map(|ms| [ms - 1, ms, ms + 1]);
+    let all_ms = near_limits.chain([0, 7, 57, 1_150, 60_000, 123_000, 630_000, 8_100_000]);
+    let durations = Vec::from_iter(all_ms.map(hadr_core::engine::time::SimDuration::from_millis));
+
+    let seconds = Vec::from_iter(durations.iter().map(ToString::to_string)).join(", ");
+    let script = format!(
+        r"return [{seconds}].map(s => [exact(s), span(s)].map(it => it.replace('\u00a0', ' ')));"
+    );
+    let expected = durations.iter().map(|it| [hadr_text::exact(*it), hadr_text::rounded(*it)]);
+    assert_eq!(inspect(&PLANNED, &script), json!(Vec::from_iter(expected)));
+}

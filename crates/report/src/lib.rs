@@ -11,6 +11,7 @@ pub mod compare;
 mod compat;
 pub mod evidence;
 pub mod format;
+mod frame;
 pub mod fuzz;
 pub mod hypothetical;
 pub(crate) mod jobs;

@@ -3,7 +3,7 @@
 use hadr_campaign::assessment::TargetVerdict;
 use hadr_plan::outcome::Status;
 
-use super::{Report, wording};
+use super::{Report, wording::PLAIN};
 use crate::ci::TestResult;
 use crate::compare::figures::figure;
 
@@ -22,13 +22,10 @@ pub fn results(report: &Report<'_>) -> Vec<TestResult> {
         let (property, reasons) = match outcome.status {
             Status::Undecided => {
                 let open = outcome.rejected.iter().filter(|it| it.verdict != TargetVerdict::Missed);
-                (
-                    TestResult::INCONCLUSIVE,
-                    Vec::from_iter(open.map(|it| wording::rejection(it) + ".")),
-                )
+                (TestResult::INCONCLUSIVE, Vec::from_iter(open.map(|it| PLAIN.rejection(it) + ".")))
             }
             Status::Infeasible | Status::Planned => {
-                ("objective/targets", wording::conflicts(outcome))
+                ("objective/targets", PLAIN.conflict_paragraphs(outcome))
             }
         };
         let claim =
@@ -42,12 +39,13 @@ pub fn results(report: &Report<'_>) -> Vec<TestResult> {
             super::text::worst_by_targets(application).into_iter().map(|(classes, [rto, rpo])| {
                 format!(
                     "; {}: RTO {}, RPO {}",
-                    wording::classes(&classes),
+                    PLAIN.classes(&classes),
                     figure(rto.figure),
                     figure(rpo.figure)
                 )
             });
-        let claim = format!("{}{}{doubt}", wording::build(application), String::from_iter(figures));
+        let claim =
+            format!("{}{}{doubt}", PLAIN.build(application).join("; "), String::from_iter(figures));
         result(&application.name, application.line, None, claim)
     }))
 }

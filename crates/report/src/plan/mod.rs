@@ -1,7 +1,7 @@
 //! Output of `hadr plan`.
 
 pub mod ci;
-mod page;
+pub(crate) mod page;
 mod runbook;
 mod scenarios;
 pub mod text;
@@ -56,7 +56,7 @@ impl<'a> Report<'a> {
     pub fn files(&self, language: Language) -> Vec<(String, String)> {
         let mut files = vec![
             (JSON_FILE.to_owned(), pretty(&self.json)),
-            (PAGE_FILE.to_owned(), page::page(&self.json, language)),
+            (PAGE_FILE.to_owned(), page::page(self, language)),
             (RUNBOOK_FILE.to_owned(), runbook::runbook(self)),
         ];
         for plan in self.shown().into_iter() {

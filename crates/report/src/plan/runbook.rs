@@ -7,7 +7,7 @@ use hadr_plan::Disaster;
 use hadr_plan::design::System;
 use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, Plan};
 
-use super::wording::{self, number};
+use super::wording::{PLAIN, number};
 use super::{Report, scenarios};
 use crate::compare::figures::{exact, figure, time};
 use crate::format::markdown::text;
@@ -28,7 +28,7 @@ pub(super) fn runbook(report: &Report<'_>) -> String {
     };
     let mut runbook = Runbook { plan, assumptions: &report.outcome.assumptions, text: title };
     if !plan.relaxed_targets.is_empty() {
-        let relaxed = text(&wording::limits(&plan.relaxed_targets));
+        let relaxed = text(&PLAIN.limits(&plan.relaxed_targets).join("; "));
         runbook.paragraph(&format!(
             "**This plan does not meet the estate's targets.** It needs these: {relaxed}."
         ));
@@ -110,8 +110,7 @@ impl<'a> Runbook<'a> {
             .iter()
             .flat_map(|it| it.results.iter().map(move |result| (it, result)));
         let rows = all.filter(|(_, result)| matches(result)).map(|(application, result)| {
-            let mut row =
-                vec![text(&application.name), wording::disaster(result.disaster).to_owned()];
+            let mut row = vec![text(&application.name), PLAIN.disaster(result.disaster)];
             row.extend([&result.rto, &result.rpo].map(|it| {
                 format!(
                     "{} ({})",
@@ -131,10 +130,12 @@ impl<'a> Runbook<'a> {
     fn preparation(&mut self) {
         let plan = self.plan;
         self.paragraph("## Before a disaster");
-        self.paragraph(&text(&wording::shared(plan)));
+        self.paragraph(&text(&(PLAIN.shared(plan).join("; ") + ".")));
         self.table(
             &["Application", "Protection"],
-            plan.applications.iter().map(|it| vec![text(&it.name), text(&wording::build(it))]),
+            plan.applications
+                .iter()
+                .map(|it| vec![text(&it.name), text(&PLAIN.build(it).join("; "))]),
         );
         if plan.applications.iter().any(|it| it.partner_site.is_some()) {
             self.paragraph(

@@ -3,7 +3,7 @@
 use hadr_plan::outcome::{ApplicationPlan, Plan};
 use hadr_scenario::serialize::text;
 
-use super::{Report, scenario_path, wording};
+use super::{Report, scenario_path, wording::PLAIN};
 use crate::command_line::{program, quoted};
 use crate::compare::figures::{paragraph, time};
 
@@ -66,7 +66,7 @@ pub(super) fn scenario(report: &Report<'_>, plan: &Plan, application: &Applicati
         Vec::from_iter(paragraph("  ", note).lines().map(|line| format!("#{}\n", &line[1..])))
     });
     let command = compare_command(report, application).join(" \\\n#     ");
-    let about = format!("{}: {}.", application.name, wording::build(application));
+    let about = format!("{}: {}.", application.name, PLAIN.build(application).join("; "));
     format!(
         "{}#\n#   {command}\n\nabout = {}\n\n{}",
         String::from_iter(comments),

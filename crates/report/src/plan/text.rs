@@ -6,7 +6,7 @@ use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::recovery::{FailureClass, FigureKind};
 use hadr_plan::outcome::{ApplicationPlan, Basis, DisasterResult, Measured, Outcome, Plan, Status};
 
-use super::wording::{self, money, number};
+use super::wording::{PLAIN, number};
 use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
 use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, figure, paragraph, time};
@@ -33,11 +33,11 @@ pub fn screen(report: &Report<'_>, folder: &Path, paint: Paint) -> String {
         screen.figures(plan);
         screen.section(
             "Remaining risks",
-            plan.risks.iter().map(|risk| wording::risk(risk, plan, outcome)),
+            plan.risks.iter().map(|risk| PLAIN.risk(risk, plan, outcome)),
         );
     }
     if let Some(plan) = &outcome.plan {
-        let first = plan.costliest_targets.first().map(|saving| wording::saving(saving, outcome));
+        let first = plan.costliest_targets.first().map(|saving| PLAIN.saving(saving, outcome));
         let none = "No application's target raises the cost by itself.".to_owned();
         screen.section("Costliest target", [first.unwrap_or(none)].into_iter());
     }
@@ -141,24 +141,24 @@ impl Screen<'_> {
                     "",
                     &format!("No option searched meets the targets{doubt}."),
                 );
-                self.section("Targets in conflict", wording::conflicts(outcome).into_iter());
+                self.section("Targets in conflict", PLAIN.conflict_paragraphs(outcome).into_iter());
             }
         }
         if let Some(plan) = &outcome.closest_plan {
             self.text.push('\n');
-            let cost = money(plan.annual_cost, outcome);
+            let cost = PLAIN.money(plan.annual_cost, outcome);
             self.line(
                 Some(Ink::Strong),
                 "",
                 &format!("Closest plan: {cost} a year (provisional). It needs these targets:"),
             );
-            self.line(None, "  ", &wording::limits(&plan.relaxed_targets));
+            self.line(None, "  ", &PLAIN.limits(&plan.relaxed_targets).join("; "));
         }
     }
 
     fn confirmation(&mut self, plan: &Plan) {
         let outcome = self.outcome;
-        let cost = money(plan.annual_cost, outcome);
+        let cost = PLAIN.money(plan.annual_cost, outcome);
         self.line(Some(Ink::Good), "", &format!("Cheapest of the options searched: {cost} a year"));
         let confidence = outcome.search.confidence;
         let [share, level] = [confidence.share_percent(), confidence.level_percent()].map(number);
@@ -186,7 +186,8 @@ impl Screen<'_> {
         }
         if let Some(least) = outcome.search.least_possible_cost.filter(|it| *it < plan.annual_cost)
         {
-            let text = format!("Not firm: a plan for {} is not ruled out.", money(least, outcome));
+            let text =
+                format!("Not firm: a plan for {} is not ruled out.", PLAIN.money(least, outcome));
             self.line(Some(Ink::Doubt), "", &text);
             self.open_options();
         } else if !outcome.search.is_complete {
@@ -205,7 +206,7 @@ impl Screen<'_> {
         let open = Vec::from_iter(open);
         self.section(
             "Options that the runs cannot decide",
-            open.iter().map(|it| wording::rejection(it)),
+            open.iter().map(|it| PLAIN.rejection(it)),
         );
         if open.iter().any(|it| it.verdict.is_provisional()) {
             self.line(None, "  ", "A higher --max-runs may decide those that are too close.");
@@ -216,8 +217,9 @@ impl Screen<'_> {
 
     fn build(&mut self, plan: &Plan) {
         let shown = plan.applications.iter().take(APPLICATIONS_MAX);
-        let mut rows =
-            Vec::from_iter(shown.map(|it| (label(&it.name), it.annual_cost, wording::build(it))));
+        let mut rows = Vec::from_iter(
+            shown.map(|it| (label(&it.name), it.annual_cost, PLAIN.build(it).join("; "))),
+        );
         if let rest @ [_, ..] = &plan.applications[rows.len()..] {
             let cost = rest.iter().map(|it| it.annual_cost).sum();
             rows.push((format!("{} more", rest.len()), cost, "see the report".to_owned()));
@@ -230,7 +232,11 @@ impl Screen<'_> {
         } else {
             format!(", replacing {replaced} of yours.")
         };
-        rows.push(("shared".to_owned(), plan.shared_cost, wording::shared(plan) + &settings));
+        rows.push((
+            "shared".to_owned(),
+            plan.shared_cost,
+            PLAIN.shared(plan).join("; ") + "." + &settings,
+        ));
 
         let heading = format!("{} a year", self.outcome.currency);
         let names = rows.iter().map(|row| row.0.chars().count()).max().unwrap_or(0);
@@ -252,7 +258,7 @@ impl Screen<'_> {
         for application in plan.applications.iter().take(APPLICATIONS_MAX) {
             let mut name = label(&application.name);
             for (classes, worst) in worst_by_targets(application) {
-                let mut row = vec![std::mem::take(&mut name), wording::classes(&classes)];
+                let mut row = vec![std::mem::take(&mut name), PLAIN.classes(&classes)];
                 row.extend(worst.iter().flat_map(|it| {
                     let shares = if it.figure.kind == FigureKind::NoWrites {
                         String::new()

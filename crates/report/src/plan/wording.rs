@@ -1,24 +1,44 @@
-//! The English phrases for the parts of a plan.
+//! Composes a plan's sentences from the text catalogue, for the screen, the files and the page.
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
-use hadr_campaign::recovery::FailureClass;
+use hadr_campaign::recovery::{FailureClass, Figure, FigureKind, Seconds};
 use hadr_plan::design::Timeouts;
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
-    ApplicationPlan, Cause, Conflict, Limit, Outcome, Plan, Rejection, Risk, RiskKind, Saving,
-    SitePlan, SiteRole,
+    ApplicationPlan, Cause, Conflict, Limit, LinkPlan, Outcome, Plan, Rejection, Risk, RiskKind,
+    Saving, SitePlan, StandbyPlan,
 };
 use hadr_plan::{Disaster, Protection};
+use serde::Serialize;
 
 use crate::compare::decision::grouped;
-use crate::compare::figures::{exact, figure, time};
+use crate::compare::figures::{exact, time};
+use crate::compare::page::Language;
 use crate::format::labels::display_label;
+use crate::frame::texts::{self, variant_name};
 
-/// A list of more names than this is cut short.
+/// A list of more names than this is cut short where space is scarce.
 const NAMES_MAX: usize = 4;
 
-pub(super) fn money(amount: u64, outcome: &Outcome) -> String {
-    format!("{} {}", grouped(amount), outcome.currency)
+#[derive(Clone, Copy)]
+pub(super) struct Wording {
+    language: Language,
+    /// A page has no-break spaces, groups digits as its scripts do, and spells out classes.
+    is_page: bool,
+    names_max: usize,
+}
+
+/// For the screen, the runbook and the reports to CI.
+pub(super) const PLAIN: Wording =
+    Wording { language: Language::English, is_page: false, names_max: NAMES_MAX };
+
+/// Conflicts with the same applications and cause.
+#[derive(Serialize)]
+pub(super) struct ConflictText {
+    /// Empty if there is no plan even without targets.
+    targets: String,
+    reason: String,
+    remedy: String,
 }
 
 /// With at most three decimals.
@@ -26,371 +46,409 @@ pub(super) fn number(value: f64) -> String {
     format!("{value:.3}").trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-pub(super) const fn measure(measure: Measure) -> &'static str {
-    match measure {
-        Measure::Rto => "RTO",
-        Measure::Rpo => "RPO",
-        Measure::WriteLatency => "write latency",
-        Measure::FirstCopy => "first copy",
-    }
-}
-
-pub(super) const fn disaster(disaster: Disaster) -> &'static str {
-    match disaster {
-        Disaster::NameNodeHost => "loss of a NameNode's host",
-        Disaster::BrokerHost => "loss of a broker's host",
-        Disaster::RegionServerHost => "loss of a RegionServer's host",
-        Disaster::TabletServerHost => "loss of a tablet server's host",
-        Disaster::DatabaseHost => "loss of the database's host",
-        Disaster::ImpaladHost => "loss of an Impala daemon's host",
-        Disaster::ResourceManagerHost => "loss of a ResourceManager's host",
-        Disaster::RackLoss => "rack loss",
-        Disaster::SiteLoss => "site loss",
-        Disaster::PartnerLoss => "loss of the partner site",
-        Disaster::StandbyLoss => "loss of the standby",
-        Disaster::WitnessLoss => "loss of the witness",
-        Disaster::RegionLoss => "region loss",
-        Disaster::Isolation => "site isolation",
-        Disaster::FilesDeleted => "deleted files",
-        Disaster::Ransomware => "ransomware",
-    }
-}
-
-/// For example `site, region` or `all but logical`.
-pub(super) fn classes(classes: &[FailureClass]) -> String {
-    let others = Vec::from_iter(ClassTargets::CLASSES.iter().filter(|it| !classes.contains(it)));
-    match others[..] {
-        [] => "all".to_owned(),
-        [other] => format!("all but {}", other.name()),
-        _ => Vec::from_iter(classes.iter().map(|class| class.name())).join(", "),
-    }
-}
-
-fn names(names: &[String]) -> String {
-    match names.len().saturating_sub(NAMES_MAX) {
-        0 | 1 => names.join(", "),
-        more => format!("{} and {more} more", names[..NAMES_MAX].join(", ")),
-    }
-}
-
-pub(super) fn site(site: &SitePlan) -> String {
-    let roles = site.roles.iter().map(|role| match role {
-        SiteRole::Production => "production",
-        SiteRole::Partner => "second half of stretched clusters",
-        SiteRole::Standby => "standbys",
-        SiteRole::ColdSite => "reserved servers",
-        SiteRole::Backups => "backups",
-    });
-    let roles = Vec::from_iter(roles).join(", ");
-    let Some(link) = &site.link else { return format!("{}: {roles}", site.name) };
-    let own = link
-        .gbit_s
-        .map_or("metro fibres".to_owned(), |rate| format!("{} Gbit/s link", number(rate)));
-    let change = match link.existing_gbit_s {
-        None => own,
-        existing if existing == link.gbit_s => format!("existing {own}"),
-        Some(existing) => format!("{own}, up from {} Gbit/s", number(existing)),
-    };
-    format!("{} ({} km, {change}): {roles}", site.name, site.km)
-}
-
-/// What all applications share.
-pub(super) fn shared(plan: &Plan) -> String {
-    let mut parts = Vec::from_iter(plan.sites.iter().map(site));
-    parts.extend(plan.witness_km.map(|_| "A rented witness in a third region".to_owned()));
-    let timeouts = if plan.timeouts == Timeouts::Tuned { "tuned" } else { "unchanged" };
-    parts.push(match plan.failover {
-        None => format!("Timeouts: {timeouts}"),
-        Some(failover) => {
-            let mode = if failover.is_automatic { "Automatic" } else { "Manual" };
-            let leases = if failover.has_leases { "with" } else { "without" };
-            format!("{mode} failover {leases} leases; {timeouts} timeouts")
+/// Groups items by a key, in order of first appearance.
+fn group_by<Item, Key: PartialEq>(
+    items: impl IntoIterator<Item = Item>,
+    key: impl Fn(&Item) -> Key,
+) -> Vec<Vec<Item>> {
+    let mut groups: Vec<Vec<Item>> = Vec::new();
+    for item in items {
+        match groups.iter_mut().find(|group| key(&group[0]) == key(&item)) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
         }
-    });
-    parts.join(". ") + "."
+    }
+    groups
 }
 
-/// What to build for one application.
-pub(super) fn build(application: &ApplicationPlan) -> String {
-    let mut parts = Vec::from_iter(
-        application.partner_site.iter().map(|site| format!("synchronous replication to {site}")),
-    );
-    parts.extend(application.standby.iter().map(|standby| {
-        let kind = if standby.is_active { "active-active with" } else { "standby at" };
-        let size = match standby.capacity_percent {
-            100 => String::new(),
-            percent if standby.is_active => format!(", each site at {percent}% size"),
-            percent if standby.is_scaled_up => format!(", at {percent}% size until a failover"),
-            percent => format!(", at {percent}% size"),
+impl Wording {
+    pub(super) fn page(language: Language) -> Wording {
+        Wording { language, is_page: true, names_max: usize::MAX }
+    }
+
+    pub(super) fn brief(self) -> Wording {
+        Wording { names_max: NAMES_MAX, ..self }
+    }
+
+    fn say(self, key: &str, values: &[(&str, &str)]) -> String {
+        let template = texts::find(key, self.language).unwrap_or(key);
+        texts::fill(&template.replace('\u{a0}', self.unit_space()), values)
+    }
+
+    /// The text for a variant of an enum, such as `role.standby`.
+    fn named(self, family: &str, variant: impl Serialize, values: &[(&str, &str)]) -> String {
+        self.say(&format!("{family}{}", variant_name(variant)), values)
+    }
+
+    fn unit_space(self) -> &'static str {
+        if self.is_page { "\u{a0}" } else { " " }
+    }
+
+    fn list(self, items: impl IntoIterator<Item = String>, separator: &str) -> String {
+        Vec::from_iter(items).join(&self.say(separator, &[]))
+    }
+
+    fn labelled(self, label: &str, text: &str) -> String {
+        [label, text].join(&self.say("colon", &[]))
+    }
+
+    fn remarked(self, text: &str, remark: &str) -> String {
+        self.say("class-target", &[("limit", text), ("name", remark)])
+    }
+
+    pub(super) fn money(self, amount: u64, outcome: &Outcome) -> String {
+        let digits = grouped(amount).replace(' ', if self.is_page { "," } else { " " });
+        [&*digits, &outcome.currency].join(self.unit_space())
+    }
+
+    fn bandwidth(self, gbit_s: f64) -> String {
+        [&*number(gbit_s), "Gbit/s"].join(self.unit_space())
+    }
+
+    /// Translates the unit of a formatted duration. Zero has none.
+    fn localized(self, duration: String) -> String {
+        match duration.split_once(' ') {
+            Some((count, unit)) => self.named("duration.", unit, &[("count", count)]),
+            None => duration,
+        }
+    }
+
+    fn exact(self, duration: Seconds) -> String {
+        self.localized(exact(duration))
+    }
+
+    fn time(self, duration: Seconds) -> String {
+        self.localized(time(duration))
+    }
+
+    fn figure(self, figure: Figure) -> String {
+        match figure.s {
+            Some(bound) if figure.kind == FigureKind::Below => format!("< {}", self.time(bound)),
+            Some(value) if figure != Figure::NO_WRITES => self.time(value),
+            _ => self.named("figure.", figure.kind, &[]),
+        }
+    }
+
+    pub(super) fn disaster(self, disaster: Disaster) -> String {
+        self.named("under.", disaster, &[])
+    }
+
+    /// For example `site, region` or `all but logical`.
+    pub(super) fn classes(self, classes: &[FailureClass]) -> String {
+        // Plain text keeps the short names that an estate file uses.
+        let name = |class: &FailureClass| match self.is_page {
+            true => self.named("class.", class, &[]),
+            false => class.name().to_owned(),
         };
-        let copies = standby
-            .copy_interval_s
-            .map(|interval| format!("files copied every {}", exact(interval)));
-        format!(
-            "{kind} {}{size}, {}",
-            standby.site,
-            copies.as_deref().unwrap_or("replicated continuously")
-        )
-    }));
-    parts.extend(application.backups.iter().map(|backup| {
-        let kind = if backup.is_immutable { "immutable backups" } else { "backups" };
-        let [interval, retention] = [backup.interval_s, backup.retention_s].map(exact);
-        format!("{kind} at {} every {interval}, kept {retention}", backup.site)
-    }));
-    parts.extend(application.cold_site.iter().map(|site| format!("reserved servers at {site}")));
-    parts.extend(
-        application
-            .snapshot_interval_s
-            .map(|it| format!("snapshots every {}, kept 24 h", exact(it))),
-    );
-    if application.protection == Protection::None {
-        parts.insert(0, "no copy".to_owned());
-    }
-    parts.join("; ")
-}
-
-pub(super) fn risk(
-    Risk { kind, applications, cost_to_avoid }: &Risk,
-    plan: &Plan,
-    outcome: &Outcome,
-) -> String {
-    let text = match kind {
-        RiskKind::LostWithSite => "a site loss destroys the data",
-        RiskKind::LostWithRegion => "a region loss destroys the data",
-        RiskKind::LostToRansomware => "ransomware destroys the data",
-        RiskKind::Divergence => {
-            "an isolated site can keep accepting writes, so the sites can diverge"
-        }
-        RiskKind::SlowWrites => {
-            "every write waits for the other region, which vendors may not support, and the link \
-             is not sized for reads or shuffles"
-        }
-        RiskKind::Degraded => {
-            let results = plan.applications.iter().flat_map(|application| &application.results);
-            let longest = time(results.map(|result| result.degraded_s).max().unwrap_or_default());
-            &format!("requests can be slow for up to {longest}, which is not in the RTO")
-        }
-        RiskKind::PartnerInSync => {
-            "RPO 0 needs each site set up as one rack, and both in sync beforehand"
-        }
-        RiskKind::StaleReads => "some clients read outdated data during a failover",
-        RiskKind::ThinMargin => "an RTO is within 10% of its target, or some run exceeded a target",
-        RiskKind::NeedsRepair => "some failures need an operator's restart or new hardware",
-        RiskKind::LeaseAgent => {
-            "Hadoop has no leases, so you must run an agent that fences each server"
-        }
-        RiskKind::SplitUsers => "each site's users must write to their own paths, topics and rows",
-        RiskKind::FrequentBackups => "check that your tools can make backups this often",
-        RiskKind::LocalBackupsOnly => {
-            "after a site loss, there are no backups until new ones are made"
-        }
-        RiskKind::Repeats => "a failover can repeat Kafka records and YARN jobs",
-        RiskKind::Investigation => {
-            return "Ransomware RTOs leave out the investigation, which can take days.".to_owned();
-        }
-        RiskKind::SlowFirstCopy => {
-            let longest =
-                plan.sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s).max();
-            let longest = time(longest.unwrap_or_default());
-            return format!(
-                "The first copy over the link takes {longest}; until then, some data has none."
-            );
-        }
-    };
-    let remedy = cost_to_avoid.map(|cost| {
-        format!(
-            " synchronous_distance = \"100km\" avoids it for at least {} more a year.",
-            money(cost, outcome)
-        )
-    });
-    format!("{}: {text}.{}", names(applications), remedy.unwrap_or_default())
-}
-
-pub(super) fn saving(saving: &Saving, outcome: &Outcome) -> String {
-    let measures = Vec::from_iter(saving.measures.iter().map(|it| measure(*it))).join(" and ");
-    let (bound, evidence) =
-        if saving.is_simulated { ("", "provisional") } else { ("up to ", "not simulated") };
-    let article = match saving.measures {
-        _ if saving.is_logical => "A logical",
-        [Measure::WriteLatency] => "A",
-        _ => "An",
-    };
-    format!(
-        "{article} {measures} of {} for {} would save {bound}{} a year ({evidence}).",
-        exact(saving.relaxed_to_s),
-        saving.application,
-        money(saving.annual_saving, outcome)
-    )
-}
-
-fn limit_value(limit: &Limit) -> String {
-    limit.limit_s.map_or("any".to_owned(), exact)
-}
-
-/// Joins those that differ only in their class or application: `orders: RPO 0 (site, region)`.
-pub(super) fn limits<'a>(limits: impl IntoIterator<Item = &'a Limit>) -> String {
-    let mut groups: Vec<(&Limit, Vec<FailureClass>)> = Vec::new();
-    for limit in limits {
-        let is_same = |other: &Limit| Limit { class: limit.class, ..other.clone() } == *limit;
-        match groups.iter_mut().find(|(other, _)| is_same(other)) {
-            Some((_, known)) => known.extend(limit.class.filter(|it| !known.contains(it))),
-            None => groups.push((limit, Vec::from_iter(limit.class))),
+        let others = ClassTargets::CLASSES.iter().filter(|class| !classes.contains(class));
+        match Vec::from_iter(others)[..] {
+            [] if self.is_page => self.say("all-classes", &[]),
+            [] => "all".to_owned(),
+            [other] => self.say("all-but", &[("name", &name(other))]),
+            _ => self.list(classes.iter().map(name), "comma"),
         }
     }
-    let mut by_application: Vec<(&String, Vec<String>)> = Vec::new();
-    for (limit, own) in &groups {
-        let scope = if own.is_empty() { String::new() } else { format!(" ({})", classes(own)) };
-        let text = format!("{} {}{scope}", measure(limit.measure), limit_value(limit));
-        match by_application.iter_mut().find(|(name, _)| **name == limit.application) {
-            Some((_, texts)) => texts.push(text),
-            None => by_application.push((&limit.application, vec![text])),
-        }
-    }
-    let mut by_text: Vec<(Vec<String>, String)> = Vec::new();
-    for (name, texts) in by_application {
-        match by_text.iter_mut().find(|(_, known)| *known == texts.join("; ")) {
-            Some((owners, _)) => owners.push(name.clone()),
-            None => by_text.push((vec![name.clone()], texts.join("; "))),
-        }
-    }
-    Vec::from_iter(by_text.iter().map(|(owners, text)| format!("{}: {text}", names(owners))))
-        .join("; ")
-}
 
-fn cause(cause: &Cause, outcome: &Outcome) -> String {
-    match cause {
-        Cause::OneSite => "The estate has no second site for a copy; add a [[site]].".to_owned(),
-        Cause::OneRegion => {
-            "No site is more than 100 km away, so all are lost with the region.".to_owned()
+    fn names(self, names: &[String]) -> String {
+        let first = |count: usize| self.list(names[..count].to_vec(), "comma");
+        match names.len().saturating_sub(self.names_max) {
+            // "And 1 more" is no shorter than the name itself.
+            0 | 1 => first(names.len()),
+            more => self.say(
+                "names-and-more",
+                &[("names", &first(self.names_max)), ("count", &more.to_string())],
+            ),
         }
-        Cause::Isolation { duration_s } => {
-            format!(
-                "Without a second site, users wait for the whole isolation of {}.",
-                exact(*duration_s)
-            )
-        }
-        Cause::SynchronousLatency { site, km, round_trip_s } => format!(
-            "Only synchronous replication meets this. The nearest site for it is {site}, {km} km \
-             away, and each write waits for at least one round trip of {}.",
-            time(*round_trip_s)
-        ),
-        Cause::SimulatedLatency { site, km, p99_s } => format!(
-            "Only synchronous replication meets this. With the nearest site for it, {site}, {km} \
-             km away, the simulated p99 of writes is {}.",
-            time(*p99_s)
-        ),
-        Cause::RestoreTime { data_tb, gbit_s, restore_s } => format!(
-            "After ransomware, operators must respond and then restore {} TB, which takes {} at \
-             {} Gbit/s. Raise restore_bandwidth, or set targets.logical.",
-            number(*data_tb),
-            time(*restore_s),
-            number(*gbit_s)
-        ),
-        Cause::BackupInterval { shortest_s } => format!(
-            "Ransomware reaches every replica, and backups are at least {} apart. Set \
-             targets.logical.",
-            exact(*shortest_s)
-        ),
-        Cause::SynchronousDistance => {
-            "The site that this needs is beyond synchronous_distance.".to_owned()
-        }
-        Cause::FileLatency => {
-            "An HDFS write is a whole file here. Even in one site, some closes wait \
-                               400 ms for the DataNodes' reports."
-                .to_owned()
-        }
-        Cause::FixedLink => "The existing link is too slow, and is not upgradable.".to_owned(),
-        Cause::FirstCopy { site, gbit_s, needed_gbit_s } => format!(
-            "The link to {site} has at most {} Gbit/s, and the first copy needs {} Gbit/s. Upgrade \
-             the link, or raise first_copy.",
-            number(*gbit_s),
-            number(*needed_gbit_s)
-        ),
-        Cause::Kudu => {
-            "Kudu is copied by periodic jobs, and cannot be stretched with a witness.".to_owned()
-        }
-        Cause::Restricted => {
-            "The application's `protection` excludes the other options.".to_owned()
-        }
-        Cause::Simulated if outcome.assumptions.own_settings.is_empty() => {
-            "Every option that could meet this has missed in simulation.".to_owned()
-        }
-        Cause::Simulated => "Every option that could meet this has missed in simulation with your \
-                             settings; `hadr assess` suggests changes to them."
-            .to_owned(),
-        Cause::NoOption => "No option searched meets this.".to_owned(),
     }
-}
 
-/// One sentence for each group of conflicts with the same applications and cause.
-pub(super) fn conflicts(outcome: &Outcome) -> Vec<String> {
-    let mut groups: Vec<Vec<&Conflict>> = Vec::new();
-    for conflict in &outcome.conflicts {
-        let owners =
-            |it: &'_ Conflict| Vec::from_iter(it.targets.iter().map(|it| it.application.clone()));
-        // These causes are the same for every application.
-        let is_general = matches!(
-            conflict.cause,
-            Cause::OneSite | Cause::OneRegion | Cause::BackupInterval { .. } | Cause::FileLatency
-        );
-        let is_same = |other: &Conflict| {
-            other.cause == conflict.cause && (is_general || owners(other) == owners(conflict))
+    pub(super) fn link(self, link: &LinkPlan) -> String {
+        let own = match link.gbit_s {
+            Some(rate) => self.say("link-of", &[("rate", &self.bandwidth(rate))]),
+            None => self.say("metro-fibres", &[]),
         };
-        match groups.iter_mut().find(|group| is_same(group[0])) {
-            Some(group) => group.push(conflict),
-            None => groups.push(vec![conflict]),
-        }
-    }
-    Vec::from_iter(groups.iter().map(|group| {
-        let mut reason = cause(&group[0].cause, outcome);
-        let nearest =
-            nearest_miss(group[0], outcome).filter(|_| group[0].cause == Cause::Simulated);
-        reason.extend(nearest.map(|it| format!(" The nearest was {}.", rejection(it))));
-        match limits(group.iter().flat_map(|conflict| &conflict.targets)) {
-            targets if targets.is_empty() => {
-                format!("Even without targets, there is no plan. {reason}")
+        match link.existing_gbit_s {
+            None => own,
+            existing if existing == link.gbit_s => self.say("link-existing", &[("link", &own)]),
+            Some(existing) => {
+                self.say("link-upgraded", &[("link", &own), ("rate", &self.bandwidth(existing))])
             }
-            targets => format!("{targets}. {reason}"),
         }
-    }))
+    }
+
+    pub(super) fn roles(self, site: &SitePlan) -> String {
+        self.list(site.roles.iter().map(|role| self.named("role.", role, &[])), "comma")
+    }
+
+    fn site(self, site: &SitePlan) -> String {
+        let Some(link) = &site.link else { return self.labelled(&site.name, &self.roles(site)) };
+        let link =
+            self.say("site-link", &[("km", &site.km.to_string()), ("link", &self.link(link))]);
+        self.labelled(&self.remarked(&site.name, &link), &self.roles(site))
+    }
+
+    fn failover(self, is_automatic: bool) -> String {
+        self.say(if is_automatic { "automatic-failover" } else { "manual-failover" }, &[])
+    }
+
+    /// What all applications share.
+    pub(super) fn shared(self, plan: &Plan) -> Vec<String> {
+        let mut parts = Vec::from_iter(plan.sites.iter().map(|site| self.site(site)));
+        parts.extend(plan.witness_km.map(|_| self.say("rented-witness", &[])));
+        if let Some(failover) = plan.failover {
+            let key = if failover.has_leases { "with-leases" } else { "without-leases" };
+            parts.push(self.say(key, &[("mode", &self.failover(failover.is_automatic))]));
+        }
+        parts.push(self.named("timeouts.", plan.timeouts, &[]));
+        parts
+    }
+
+    fn standby(self, standby: &StandbyPlan) -> String {
+        let kind = if standby.is_active { "active-with" } else { "standby-at" };
+        let mut text = self.say(kind, &[("site", &standby.site)]);
+        if standby.capacity_percent != 100 {
+            let size = match standby {
+                StandbyPlan { is_active: true, .. } => "size-each",
+                StandbyPlan { is_scaled_up: true, .. } => "size-until-failover",
+                _ => "size",
+            };
+            text += &self.say(size, &[("percent", &standby.capacity_percent.to_string())]);
+        }
+        text + &match standby.copy_interval_s {
+            Some(interval) => self.say("files-copied", &[("interval", &self.exact(interval))]),
+            None => self.say("replicated-continuously", &[]),
+        }
+    }
+
+    /// What to build for one application.
+    pub(super) fn build(self, application: &ApplicationPlan) -> Vec<String> {
+        let mut parts = Vec::new();
+        if application.protection == Protection::None {
+            parts.push(self.say("protection.none", &[]));
+        }
+        if let Some(site) = &application.partner_site {
+            parts.push(self.say("synchronous-to", &[("site", site)]));
+        }
+        parts.extend(application.standby.iter().map(|standby| self.standby(standby)));
+        for backup in &application.backups {
+            let kind = if backup.is_immutable { "immutable-backups" } else { "protection.backups" };
+            let values = [
+                ("kind", &*self.say(kind, &[])),
+                ("site", &backup.site),
+                ("interval", &self.exact(backup.interval_s)),
+                ("retention", &self.exact(backup.retention_s)),
+            ];
+            parts.push(self.say("backups-at", &values));
+        }
+        if let Some(site) = &application.cold_site {
+            parts.push(self.say("reserved-at", &[("site", site)]));
+        }
+        if let Some(interval) = application.snapshot_interval_s {
+            parts.push(self.say("snapshots", &[("interval", &self.exact(interval))]));
+        }
+        parts
+    }
+
+    pub(super) fn risk(self, risk: &Risk, plan: &Plan, outcome: &Outcome) -> String {
+        // Only the texts of a slow first copy and of degraded requests name a time.
+        let longest = if risk.kind == RiskKind::SlowFirstCopy {
+            plan.sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s).max()
+        } else {
+            let results = plan.applications.iter().flat_map(|application| &application.results);
+            results.map(|result| result.degraded_s).max()
+        };
+        let longest = self.time(longest.unwrap_or_default());
+        let mut text = self.named("risk.", risk.kind, &[("time", &longest)]);
+        if let Some(cost) = risk.cost_to_avoid {
+            text.push(' ');
+            text += &self.say("cost-to-avoid", &[("cost", &self.money(cost, outcome))]);
+        }
+
+        // These texts are whole sentences about the plan rather than about its applications.
+        let is_general = matches!(risk.kind, RiskKind::Investigation | RiskKind::SlowFirstCopy);
+        if is_general { text } else { self.labelled(&self.names(&risk.applications), &text) }
+    }
+
+    pub(super) fn saving(self, saving: &Saving, outcome: &Outcome) -> String {
+        let key = match saving.measures {
+            _ if saving.is_logical => "saving-logical",
+            [Measure::WriteLatency] => "saving-latency",
+            _ => "saving",
+        };
+        let measures = saving.measures.iter().map(|measure| self.named("measure.", measure, &[]));
+        let amount = self.money(saving.annual_saving, outcome);
+        let evidence = if saving.is_simulated { "saves" } else { "saves-at-most" };
+        let values = [
+            ("application", &*saving.application),
+            ("measures", &self.list(measures, "measure-and")),
+            ("limit", &self.exact(saving.relaxed_to_s)),
+            ("saving", &self.say(evidence, &[("amount", &amount)])),
+        ];
+        self.say(key, &values)
+    }
+
+    /// Joins limits of one application that differ only in their class: `RPO 0 (site, region)`.
+    pub(super) fn own_limits<'a>(self, limits: impl IntoIterator<Item = &'a Limit>) -> String {
+        let groups = group_by(limits, |limit| (limit.measure, limit.limit_s));
+        let texts = groups.iter().map(|group| {
+            let value = group[0].limit_s.map_or(self.say("any", &[]), |limit| self.exact(limit));
+            let text = format!("{} {value}", self.named("measure.", group[0].measure, &[]));
+            let by_class = group_by(group.iter().filter_map(|limit| limit.class), |class| *class);
+            let classes = Vec::from_iter(by_class.iter().map(|same| same[0]));
+            if classes.is_empty() { text } else { self.remarked(&text, &self.classes(&classes)) }
+        });
+        self.list(texts, "semicolon")
+    }
+
+    /// One text for the applications with the same limits: `orders, web: RPO 0 (site, region)`.
+    pub(super) fn limits<'a>(self, limits: impl IntoIterator<Item = &'a Limit>) -> Vec<String> {
+        let by_application = group_by(limits, |limit| limit.application.clone());
+        let texts = by_application
+            .into_iter()
+            .map(|own| (own[0].application.clone(), self.own_limits(own)));
+        let by_text = group_by(texts, |(_, text)| text.clone());
+        Vec::from_iter(by_text.into_iter().map(|group| {
+            let (owners, texts): (Vec<_>, Vec<_>) = group.into_iter().unzip();
+            self.labelled(&self.names(&owners), &texts[0])
+        }))
+    }
+
+    fn cause(self, cause: &Cause, outcome: &Outcome) -> String {
+        let say = |values: &[(&str, &str)]| self.named("cause.", cause, values);
+        match cause {
+            Cause::Isolation { duration_s } => say(&[("duration_s", &self.exact(*duration_s))]),
+            Cause::SynchronousLatency { site, km, round_trip_s } => say(&[
+                ("site", site),
+                ("km", &km.to_string()),
+                ("round_trip_s", &self.time(*round_trip_s)),
+            ]),
+            Cause::SimulatedLatency { site, km, p99_s } => {
+                say(&[("site", site), ("km", &km.to_string()), ("p99_s", &self.time(*p99_s))])
+            }
+            Cause::RestoreTime { data_tb, gbit_s, restore_s } => say(&[
+                ("data_tb", &number(*data_tb)),
+                ("gbit_s", &number(*gbit_s)),
+                ("restore_s", &self.time(*restore_s)),
+            ]),
+            Cause::FirstCopy { site, gbit_s, needed_gbit_s } => say(&[
+                ("site", site),
+                ("gbit_s", &number(*gbit_s)),
+                ("needed_gbit_s", &number(*needed_gbit_s)),
+            ]),
+            Cause::BackupInterval { shortest_s } => {
+                say(&[("shortest_s", &self.exact(*shortest_s))])
+            }
+            Cause::Simulated if !outcome.assumptions.own_settings.is_empty() => {
+                self.say("own-settings-miss", &[])
+            }
+            Cause::OneSite
+            | Cause::OneRegion
+            | Cause::FileLatency
+            | Cause::FixedLink
+            | Cause::SynchronousDistance
+            | Cause::Kudu
+            | Cause::Restricted
+            | Cause::Simulated
+            | Cause::NoOption => say(&[]),
+        }
+    }
+
+    pub(super) fn conflicts(self, outcome: &Outcome) -> Vec<ConflictText> {
+        let groups = group_by(&outcome.conflicts, |conflict| {
+            // These causes are the same for every application.
+            let is_general = matches!(
+                conflict.cause,
+                Cause::OneSite
+                    | Cause::OneRegion
+                    | Cause::BackupInterval { .. }
+                    | Cause::FileLatency
+            );
+            let owners = conflict.targets.iter().map(|limit| &limit.application);
+            (&conflict.cause, (!is_general).then(|| Vec::from_iter(owners)))
+        });
+        Vec::from_iter(groups.iter().map(|group| {
+            let mut reason = self.cause(&group[0].cause, outcome);
+            if let Some(nearest) = nearest_miss(group[0], outcome) {
+                reason.push(' ');
+                reason += &self.say("nearest-miss", &[("rejection", &self.rejection(nearest))]);
+            }
+            let targets = self.limits(group.iter().flat_map(|conflict| &conflict.targets));
+            let remedies = self.limits(group.iter().flat_map(|conflict| &conflict.remedy));
+            let [targets, remedy] = [targets, remedies].map(|texts| self.list(texts, "semicolon"));
+            ConflictText { targets, reason, remedy }
+        }))
+    }
+
+    /// Each group of conflicts as one paragraph, without its remedy.
+    pub(super) fn conflict_paragraphs(self, outcome: &Outcome) -> Vec<String> {
+        let paragraph = |ConflictText { targets, reason, .. }| match targets.is_empty() {
+            true => format!("{} {reason}", self.say("no-plan-at-all", &[])),
+            false => format!("{targets}. {reason}"),
+        };
+        self.conflicts(outcome).into_iter().map(paragraph).collect()
+    }
+
+    /// What sets a rejected finalist apart.
+    pub(super) fn option(self, rejection: &Rejection) -> String {
+        let mut traits = vec![self.named("protection.", rejection.protection, &[])];
+        traits.extend(rejection.is_automatic.map(|is_automatic| self.failover(is_automatic)));
+        if rejection.timeouts == Timeouts::Tuned {
+            traits.push(self.say("timeouts.tuned", &[]));
+        }
+        self.list(traits, "comma")
+    }
+
+    /// Why the simulation did not pass a finalist.
+    pub(super) fn miss(self, rejection: &Rejection) -> String {
+        let under = |result: String| match rejection.disaster {
+            Some(disaster) => self.say(
+                "under-disaster",
+                &[("result", &result), ("disaster", &self.disaster(disaster))],
+            ),
+            None => result,
+        };
+        let mut text = match (rejection.measure.zip(rejection.target_s), &rejection.unknown_because)
+        {
+            (_, Some(reason)) if rejection.verdict == TargetVerdict::Unknown => {
+                self.labelled(&under(self.say("figure.unknown", &[])), reason)
+            }
+            (None, _) => under(self.say("sites-diverge", &[])),
+            (Some((measure, target)), _) => {
+                let values = [
+                    ("measure", &*self.named("measure.", measure, &[])),
+                    ("figure", &self.figure(rejection.figure)),
+                    ("target", &self.exact(target)),
+                ];
+                let doubt = rejection.verdict.is_provisional().then(|| self.say("too-close", &[]));
+                under(self.say("against-target", &values)) + &doubt.unwrap_or_default()
+            }
+        };
+
+        // The phase "simulated" is the whole run, and so says nothing about the cause.
+        if let Some(name) = rejection.longest_phase.as_ref().filter(|name| *name != "simulated") {
+            // Plain text uses the labels of the other text reports.
+            let families = ["computed.", "phase."].into_iter().filter(|_| self.is_page);
+            let mut known = families
+                .filter_map(|family| texts::find(&format!("{family}{name}"), self.language));
+            let phase = known.next().map_or_else(|| display_label(name), str::to_owned);
+            text += &self.say("longest-phase", &[("phase", &phase)]);
+        }
+        text
+    }
+
+    pub(super) fn rejection(self, rejection: &Rejection) -> String {
+        let finalist = self.remarked(&rejection.application, &self.option(rejection));
+        self.labelled(&finalist, &self.miss(rejection))
+    }
 }
 
+/// The best finalist that missed a target of the conflict, if simulation is its cause.
 fn nearest_miss<'a>(conflict: &Conflict, outcome: &'a Outcome) -> Option<&'a Rejection> {
-    let misses = outcome.rejected.iter().filter(|it| {
-        let own = (&it.application, it.measure, it.disaster.map(Disaster::class));
-        conflict
-            .targets
-            .iter()
-            .any(|limit| (&limit.application, Some(limit.measure), limit.class) == own)
+    let misses = outcome.rejected.iter().filter(|rejection| {
+        conflict.targets.iter().any(|limit| {
+            limit.application == rejection.application
+                && Some(limit.measure) == rejection.measure
+                && limit.class == rejection.disaster.map(Disaster::class)
+        })
     });
-    misses.min_by_key(|it| it.figure)
-}
-
-pub(super) fn rejection(rejection: &Rejection) -> String {
-    let mut traits = vec![rejection.protection.name()];
-    traits.extend(
-        rejection.is_automatic.map(|it| if it { "automatic failover" } else { "manual failover" }),
-    );
-    traits.extend((rejection.timeouts == Timeouts::Tuned).then_some("tuned timeouts"));
-    let under = rejection.disaster.map(|it| format!(" under {}", disaster(it))).unwrap_or_default();
-    let result = match (rejection.measure.zip(rejection.target_s), &rejection.unknown_because) {
-        (_, Some(reason)) if rejection.verdict == TargetVerdict::Unknown => {
-            format!("unknown{under}: {reason}")
-        }
-        (None, _) => format!("diverges{under}"),
-        (Some((own, target)), _) => {
-            let doubt =
-                if rejection.verdict.is_provisional() { ", too close to decide" } else { "" };
-            format!(
-                "{} {} against {}{under}{doubt}",
-                measure(own),
-                figure(rejection.figure),
-                exact(target)
-            )
-        }
-    };
-    let phase = rejection.longest_phase.as_ref().filter(|name| *name != "simulated");
-    let phase = phase.map(|name| format!("; its longest phase is {}", display_label(name)));
-    let result = result + &phase.unwrap_or_default();
-    format!("{} ({}): {result}", rejection.application, traits.join(", "))
+    misses.min_by_key(|rejection| rejection.figure).filter(|_| conflict.cause == Cause::Simulated)
 }

@@ -25,6 +25,7 @@ pub(crate) const TEXTS: &str = include_str!("texts.json");
 /// The scripts that do not depend on a comparison's data. The plan's page also uses them.
 pub(crate) const SHARED_SCRIPT: &str = concat!(
     include_str!("words.js"),
+    include_str!("shared/durations.js"),
     include_str!("shared/format.js"),
     include_str!("shared/diagram.js"),
     include_str!("shared/frame.js"),

@@ -28,17 +28,6 @@ function shape(tag, attributes, content = []) {
   return element;
 }
 
-/** Seconds with the digits that count; longer ones in minutes, hours or days. */
-function span(s) {
-  const digits = Number.isInteger(s) || 9.95 <= s ? 0 : s < 0.995 ? 2 : 1;
-  if (s < 59.5) return say('s', { s: s.toFixed(digits) });
-  const [m, h] = [Math.round(s / 60), s < 36000 ? Math.round(s / 360) / 10 : Math.round(s / 3600)];
-  if (s < 600 && Math.round(s) % 60)
-    return say('min-s', { m: Math.floor(Math.round(s) / 60), s: Math.round(s) % 60 });
-  if (m < 120) return say('min', { m });
-  return h < 48 ? say('h', { h }) : say('d', { d: Math.round(s / 8640) / 10 });
-}
-
 /** One end of what was seen: a span, or that it was not seen to end. */
 const reached = (s, censored, resolution) =>
   censored ? say('not-back') : s ? span(s) : resolution ? `<\u00a0${span(resolution)}` : '–';

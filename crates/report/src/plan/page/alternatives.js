@@ -8,8 +8,8 @@ function alternativeCell(application, protection) {
   const other = application.alternatives.find(option => option.protection === protection);
   if (!other) return make('span', say('excluded'), 'lacking');
   if (other.annual_cost !== null) return `≥\u00a0${money(other.annual_cost)}`;
-  if (!other.ruled_out_by.length) return make('span', say('no-such-plan'), 'lacking');
-  return make('span', say('ruled-out', { limits: ownLimitsText(other.ruled_out_by) }), 'lacking');
+  const limits = local(other.ruled_out_text);
+  return make('span', limits ? say('ruled-out', { limits }) : say('no-such-plan'), 'lacking');
 }
 
 /** @param {Plan} plan */
@@ -30,9 +30,9 @@ function rejectedSection() {
   const headings = ['application', 'option', 'estate-cost', 'result', 'verdict'];
   const rows = data.rejected.map(rejection => [
     rejection.application,
-    optionText(rejection),
+    local(rejection.option_text),
     money(rejection.annual_cost),
-    rejectionText(rejection),
+    local(rejection.miss_text),
     verdictLabel(rejection.verdict),
   ]);
   const table = dataTable(headings.map(key => say(key)), rows, '');

@@ -11,8 +11,8 @@ function openOptions() {
   const open = data.rejected.filter(rejection => rejection.verdict !== 'missed');
   if (!open.length) return make('p', say('search-limit'));
   const items = open.map(option => [
-    make('b', remarked(option.application, optionText(option))),
-    make('div', rejectionText(option)),
+    make('b', remarked(option.application, local(option.option_text))),
+    make('div', local(option.miss_text)),
   ]);
   const isClose = open.some(option => option.verdict.startsWith('provisionally'));
   const hint = isClose ? make('p', say('more-runs')) : null;
@@ -40,20 +40,13 @@ function reservation(plan) {
 
 /** One item for each group of conflicts with the same applications and cause. */
 function conflictList() {
-  const groups = groupBy(data.conflicts, ({ cause, targets }) =>
-    JSON.stringify([cause, targets.map(limit => limit.application)]),
-  );
-  const items = groups.map(group => {
-    const targets = limitTexts(group.flatMap(conflict => conflict.targets));
-    const changes = group.flatMap(conflict => conflict.remedy ?? []);
-    const remedy =
-      targets.length > 1 ? limitTexts(changes).join(say('semicolon')) : ownLimitsText(changes);
-    return make('li', [
-      make('b', targets.join(say('semicolon')) || say('no-plan-at-all')),
-      make('div', causeText(group[0].cause)),
+  const items = local(data.conflicts_text).map(({ targets, reason, remedy }) =>
+    make('li', [
+      make('b', targets || say('no-plan-at-all')),
+      make('div', reason),
       remedy ? make('div', say('remedy', { limits: remedy })) : null,
-    ]);
-  });
+    ]),
+  );
   return items.length ? [make('h3', say('conflicts')), make('ul', items, 'conflicts')] : null;
 }
 
@@ -62,7 +55,7 @@ function riskSummary(plan) {
   const severe = plan.risks.filter(risk => SEVERE_RISKS.includes(risk.kind));
   const link = make('a', say('risk-count', { count: plan.risks.length }), '', { href: '#risks' });
   return [
-    severe.map(risk => make('p', riskText(risk, plan, NAMES_MAX), 'bad')),
+    severe.map(risk => make('p', local(risk.brief_text), 'bad')),
     plan.risks.length ? make('p', link) : null,
   ];
 }
@@ -86,7 +79,7 @@ function answerSection() {
     closest && [
       make('h2', say('closest-plan', { cost: money(closest.annual_cost) })),
       make('p', say('needs-targets')),
-      bullets(limitTexts(closest.relaxed_targets)),
+      bullets(local(closest.relaxed_text)),
       riskSummary(closest),
       footnote(say('closest-note')),
     ],

@@ -16,7 +16,7 @@ const basisLegend = () => make('p', BASES.map(basis => basisKey(basis, basisName
 /** A phase that has no text keeps its own name. @param {Phase} phase */
 function phaseText({ name, s, basis }) {
   const isComputed = basis !== 'simulated' && texts['computed.' + name];
-  return `${isComputed ? named('computed.', name) : named('phase.', name)} ${duration(s)}`;
+  return `${isComputed ? named('computed.', name) : named('phase.', name)} ${span(s)}`;
 }
 
 /** @param {Phase[]} phases */

@@ -9,7 +9,7 @@ const hasTarget = ({ rto, rpo }) => rto.target_s !== null || rpo.target_s !== nu
 
 /** @param {Measured} measured */
 const againstTarget = ({ figure, target_s }) => [
-  make('b', figureText(figure), figure.s === null ? 'bad' : ''),
+  make('b', formatFigure(figure), figure.s === null ? 'bad' : ''),
   ' ',
   make('span', say('target-is', { target: limitText(target_s) }), 'faint limit'),
 ];
@@ -23,11 +23,11 @@ function buildTable(plan) {
     const facts = say('application-facts', { stored, changed, servers: application.servers });
     return [
       [applicationLink(application, plan), make('small', application.systems.join(', '))],
-      [lines(buildParts(application)), make('small', facts)],
+      [lines(local(application.build_text)), make('small', facts)],
       formatNumber(application.annual_cost),
     ];
   });
-  rows.push([say('shared'), lines(sharedParts(plan)), formatNumber(plan.shared_cost)]);
+  rows.push([say('shared'), lines(local(plan.shared_text)), formatNumber(plan.shared_cost)]);
   const cost = say('cost-a-year', { currency: data.currency });
   return dataTable([say('application'), say('protection'), cost], rows, 'build');
 }
@@ -37,19 +37,12 @@ function buildTable(plan) {
  * @param {Application} application
  * @param {Plan} plan
  */
-function figureRows(application, plan) {
-  const groups = groupBy(application.results.filter(hasTarget), result =>
-    JSON.stringify([result.rto.target_s, result.rpo.target_s, result.class === 'logical']),
-  );
-  return groups.map((results, index) => [
+const figureRows = (application, plan) =>
+  application.worst.map(({ classes_text, figures }, index) => [
     index ? '' : applicationLink(application, plan),
-    classesText(unique(results.map(result => result.class))),
-    ...[results.map(result => result.rto), results.map(result => result.rpo)].map(all => {
-      const [worst] = all.sort((left, right) => worstFirst(left.figure, right.figure));
-      return [againstTarget(worst), basisShares(worst)];
-    }),
+    local(classes_text),
+    ...figures.map(worst => [againstTarget(worst), basisShares(worst)]),
   ]);
-}
 
 /** @param {Plan} plan */
 function buildSection(plan) {
@@ -58,7 +51,7 @@ function buildSection(plan) {
   const latencies = plan.applications.flatMap(({ name, write_latency: latency }) => {
     if (!latency) return [];
     const target = say('target-is', { target: limitText(latency.target_s) });
-    return remarked(`${name} (${latency.service}) ${duration(latency.p99_s)}`, target);
+    return remarked(`${name} (${latency.service}) ${span(latency.p99_s)}`, target);
   });
   const figures = [
     make('h2', say(data.plan ? 'figures' : 'figures-relaxed')),

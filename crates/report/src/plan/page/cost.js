@@ -30,5 +30,6 @@ function costSection({ annual_cost: total, cost, shared_cost, applications }) {
 /** @param {Plan} plan */
 const savingsSection = plan => [
   make('h2', say('costliest-targets')),
-  bullets(plan.costliest_targets.map(savingText)) ?? make('p', say('no-costly-target')),
+  bullets(plan.costliest_targets.map(saving => local(saving.text))) ??
+    make('p', say('no-costly-target')),
 ];

@@ -1,16 +1,10 @@
 // The parts of `hadr.plan/1` that the page reads. crates/plan/src/outcome.rs describes the fields.
+// mod.rs adds the `Translated` ones.
 
-type Measure = 'rto' | 'rpo' | 'write-latency' | 'first-copy';
+/** By language. */
+type Translated<Text = string> = Record<string, Text>;
 type Basis = 'simulated' | 'computed' | 'assumed';
-type Timeouts = 'default' | 'tuned';
 type CostParts = Record<string, number>;
-
-interface Limit {
-  application: string;
-  measure: Measure;
-  class: string | null;
-  limit_s: number | null;
-}
 
 interface Phase {
   name: string;
@@ -31,17 +25,8 @@ interface DisasterResult {
   verdict: TargetVerdict;
   runs: number;
   split_brain_grade: number;
-  degraded_s: number;
   rto: Measured;
   rpo: Measured;
-}
-
-interface Standby {
-  site: string;
-  is_active: boolean;
-  capacity_percent: number;
-  is_scaled_up: boolean;
-  copy_interval_s: number | null;
 }
 
 interface Application {
@@ -54,19 +39,21 @@ interface Application {
   cost: CostParts;
   servers: number;
   partner_site: string | null;
-  standby: Standby | null;
+  standby: { site: string; is_active: boolean } | null;
   cold_site: string | null;
-  backups: { site: string; interval_s: number; retention_s: number; is_immutable: boolean }[];
-  snapshot_interval_s: number | null;
+  backups: { site: string; is_immutable: boolean }[];
+  build_text: Translated<string[]>;
+  /** The worst RTO and RPO among the classes that have the same targets. */
+  worst: { classes_text: Translated; figures: Measured[] }[];
   write_latency: { service: string; p99_s: number; target_s: number | null } | null;
   results: DisasterResult[];
-  alternatives: { protection: string; annual_cost: number | null; ruled_out_by: Limit[] }[];
+  alternatives: { protection: string; annual_cost: number | null; ruled_out_text: Translated }[];
   scenario: string;
 }
 
 interface Link {
   gbit_s: number | null;
-  existing_gbit_s: number | null;
+  text: Translated;
   annual_cost: number;
   peak_gbit_s: number;
   mean_gbit_s: number;
@@ -77,23 +64,8 @@ interface Site {
   name: string;
   km: number;
   is_in_home_region: boolean;
-  roles: string[];
+  roles_text: Translated;
   link: Link | null;
-}
-
-interface Risk {
-  cost_to_avoid: number | null;
-  kind: string;
-  applications: string[];
-}
-
-interface Saving {
-  application: string;
-  measures: Measure[];
-  is_logical: boolean;
-  relaxed_to_s: number;
-  annual_saving: number;
-  is_simulated: boolean;
 }
 
 interface Plan {
@@ -103,8 +75,7 @@ interface Plan {
   shared_cost: number;
   sites: Site[];
   witness_km: number | null;
-  failover: { is_automatic: boolean; has_leases: boolean } | null;
-  timeouts: Timeouts;
+  shared_text: Translated<string[]>;
   required_settings: {
     section: string;
     key: string;
@@ -113,30 +84,17 @@ interface Plan {
     replaces_own: boolean;
   }[];
   applications: Application[];
-  risks: Risk[];
-  costliest_targets: Saving[];
-  relaxed_targets: Limit[];
-}
-
-interface Conflict {
-  targets: Limit[];
-  /** A name, or an object whose only key is the name. */
-  cause: string | Record<string, Record<string, string | number>>;
-  remedy: Limit | null;
+  risks: { kind: string; text: Translated; brief_text: Translated }[];
+  costliest_targets: { text: Translated }[];
+  relaxed_text: Translated<string[]>;
 }
 
 interface Rejection {
   annual_cost: number;
   application: string;
-  protection: string;
-  is_automatic: boolean | null;
-  timeouts: Timeouts;
-  disaster: string | null;
-  measure: Measure | null;
-  figure: Figure;
-  target_s: number | null;
   verdict: TargetVerdict;
-  unknown_because: string | null;
+  option_text: Translated;
+  miss_text: Translated;
 }
 
 declare const data: {
@@ -145,7 +103,7 @@ declare const data: {
   currency: string;
   plan: Plan | null;
   closest_plan: Plan | null;
-  conflicts: Conflict[];
+  conflicts_text: Translated<{ targets: string; reason: string; remedy: string }[]>;
   rejected: Rejection[];
   search: {
     is_complete: boolean;

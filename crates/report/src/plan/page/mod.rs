@@ -2,17 +2,21 @@
 //!
 //! It adds its own styles, texts and scripts to those of the comparison page.
 
-use serde_json::{Map, Value};
+use serde::Serialize;
+use serde_json::{Value, json};
 
+use super::Report;
+use super::text::worst_by_targets;
+use super::wording::Wording;
 use crate::compare::page::{self as comparison, Language};
 use crate::format::html;
+use crate::frame::texts::parse;
 
 const TEMPLATE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("page.css");
-const TEXTS: &str = include_str!("texts.json");
+pub(crate) const TEXTS: &str = include_str!("texts.json");
 const SCRIPT: &str = concat!(
     include_str!("format.js"),
-    include_str!("wording.js"),
     include_str!("answer.js"),
     include_str!("basis.js"),
     include_str!("build.js"),
@@ -25,18 +29,66 @@ const SCRIPT: &str = concat!(
     include_str!("page.js"),
 );
 
-fn parse(texts: &str) -> Map<String, Value> {
-    serde_json::from_str(texts).expect("the built-in texts are a JSON object")
+/// The result of `compose` in each language, by its code.
+fn translated<Text: Serialize>(compose: impl Fn(Wording) -> Text) -> Value {
+    let entry = |language: Language| (language.code(), json!(compose(Wording::page(language))));
+    Language::ALL.into_iter().map(entry).collect()
 }
 
-/// `document` is `hadr.plan/1`.
-pub(super) fn page(document: &Value, language: Language) -> String {
-    let mut texts = parse(comparison::TEXTS);
-    texts.extend(parse(TEXTS));
+/// `hadr.plan/1`, with each sentence beside the part that it describes.
+fn data(report: &Report<'_>) -> Value {
+    let outcome = report.outcome;
+    let mut data = report.json.clone();
+    data["conflicts_text"] = translated(|wording| wording.conflicts(outcome));
+    for (index, rejection) in outcome.rejected.iter().enumerate() {
+        let entry = &mut data["rejected"][index];
+        entry["option_text"] = translated(|wording| wording.option(rejection));
+        entry["miss_text"] = translated(|wording| wording.miss(rejection));
+    }
+
+    let Some(plan) = report.shown() else { return data };
+    let shown = &mut data[if outcome.plan.is_some() { "plan" } else { "closest_plan" }];
+    shown["shared_text"] = translated(|wording| wording.shared(plan));
+    shown["relaxed_text"] = translated(|wording| wording.limits(&plan.relaxed_targets));
+    for (index, site) in plan.sites.iter().enumerate() {
+        let entry = &mut shown["sites"][index];
+        entry["roles_text"] = translated(|wording| wording.roles(site));
+        if let Some(link) = &site.link {
+            entry["link"]["text"] = translated(|wording| wording.link(link));
+        }
+    }
+    for (index, risk) in plan.risks.iter().enumerate() {
+        let entry = &mut shown["risks"][index];
+        entry["text"] = translated(|wording| wording.risk(risk, plan, outcome));
+        entry["brief_text"] = translated(|wording| wording.brief().risk(risk, plan, outcome));
+    }
+    for (index, saving) in plan.costliest_targets.iter().enumerate() {
+        shown["costliest_targets"][index]["text"] =
+            translated(|wording| wording.saving(saving, outcome));
+    }
+
+    for (index, application) in plan.applications.iter().enumerate() {
+        let entry = &mut shown["applications"][index];
+        entry["build_text"] = translated(|wording| wording.build(application));
+        let worst = worst_by_targets(application).into_iter().map(|(classes, figures)| {
+            let classes = translated(|wording| wording.classes(&classes));
+            json!({ "classes_text": classes, "figures": figures })
+        });
+        entry["worst"] = worst.collect();
+        for (index, alternative) in application.alternatives.iter().enumerate() {
+            entry["alternatives"][index]["ruled_out_text"] =
+                translated(|wording| wording.own_limits(&alternative.ruled_out_by));
+        }
+    }
+    data
+}
+
+pub(super) fn page(report: &Report<'_>, language: Language) -> String {
+    let texts = parse(&[comparison::TEXTS, TEXTS]);
     let parts = [
         ("style", comparison::STYLES.concat() + STYLE),
         ("texts", html::embed_json(&Value::Object(texts))),
-        ("data", html::embed_json(document)),
+        ("data", html::embed_json(&data(report))),
         ("script", [comparison::SHARED_SCRIPT, SCRIPT].concat()),
     ];
     html::render(TEMPLATE, &[("language", language.code())], &parts)
@@ -48,9 +100,14 @@ mod tests {
 
     use super::*;
 
+    /// The code that looks up texts, with one kind of quote.
+    static SOURCE: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
+        [SCRIPT, include_str!("../wording.rs")].concat().replace('"', "'")
+    });
+
     /// The literal first arguments of `say` and `named`. One that ends in a dot is a prefix.
     fn used_keys() -> Vec<&'static str> {
-        let calls = ["say('", "named('"].into_iter().flat_map(|call| SCRIPT.split(call).skip(1));
+        let calls = ["say('", "named('"].into_iter().flat_map(|call| SOURCE.split(call).skip(1));
         calls.filter_map(|rest| rest.split('\'').next()).collect()
     }
 
@@ -60,7 +117,7 @@ mod tests {
 
     #[test]
     fn all_texts_are_translated() {
-        for (key, text) in parse(TEXTS) {
+        for (key, text) in parse(&[TEXTS]) {
             let [english, chinese] =
                 Language::ALL.map(|language| text[language.code()].as_str().unwrap_or_default());
             assert!(!english.is_empty() && !chinese.is_empty(), "{key} lacks a translation");
@@ -70,7 +127,7 @@ mod tests {
 
     #[test]
     fn no_text_is_missing_or_replaces_a_shared_one() {
-        let (own, shared) = (parse(TEXTS), parse(comparison::TEXTS));
+        let (own, shared) = (parse(&[TEXTS]), parse(&[comparison::TEXTS]));
         for key in used_keys().into_iter().filter(|key| !key.ends_with('.')) {
             assert!(own.contains_key(key) || shared.contains_key(key), "{key} is missing");
         }
@@ -82,9 +139,9 @@ mod tests {
     #[test]
     fn no_text_is_unused() {
         let prefixes = Vec::from_iter(used_keys().into_iter().filter(|key| key.ends_with('.')));
-        for key in parse(TEXTS).keys() {
+        for key in parse(&[TEXTS]).keys() {
             let has_prefix = prefixes.iter().any(|prefix| key.starts_with(*prefix));
-            assert!(has_prefix || SCRIPT.contains(&format!("'{key}'")), "{key} is unused");
+            assert!(has_prefix || SOURCE.contains(&format!("'{key}'")), "{key} is unused");
         }
     }
 }

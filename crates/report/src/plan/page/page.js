@@ -3,7 +3,7 @@
 /** @param {Plan} plan */
 const risksSection = plan => [
   make('h2', say('risks')),
-  bullets(plan.risks.map(risk => riskText(risk, plan, Infinity))) ?? make('p', say('no-risks')),
+  bullets(plan.risks.map(risk => local(risk.text))) ?? make('p', say('no-risks')),
 ];
 
 function render() {

@@ -9,8 +9,8 @@ const fileLink = path =>
 
 /** @param {Measured} measured */
 function measuredCell(measured) {
-  const worst = figureText(measured.worst);
-  const isWorse = worst !== figureText(measured.figure);
+  const worst = formatFigure(measured.worst);
+  const isWorse = worst !== formatFigure(measured.figure);
   const isOver = (measured.worst.s ?? Infinity) > (measured.target_s ?? Infinity);
   return [
     againstTarget(measured),

@@ -3,13 +3,13 @@
 /** @param {Site} site */
 function siteRow(site) {
   const { name, km, link } = site;
-  if (!link) return [name, rolesText(site), '', '', '', ''];
+  if (!link) return [name, local(site.roles_text), '', '', '', ''];
   return [
     [name, make('small', `${formatNumber(km)} km`)],
-    rolesText(site),
-    [linkText(link), link.gbit_s === null ? make('small', say('metro-note')) : null],
+    local(site.roles_text),
+    [local(link.text), link.gbit_s === null ? make('small', say('metro-note')) : null],
     `${formatNumber(link.mean_gbit_s)}\u00a0/\u00a0${bandwidth(link.peak_gbit_s)}`,
-    link.first_copy_s === null ? '' : duration(link.first_copy_s),
+    link.first_copy_s === null ? '' : span(link.first_copy_s),
     money(link.annual_cost),
   ];
 }

@@ -3,7 +3,7 @@
 function goalText() {
   const goals = MEASURES.flatMap(measure => {
     /** @param {number} target */
-    const limit = target => `${measure.toUpperCase()}\u00a0≤\u00a0${span(target)}`;
+    const limit = target => `${measure.toUpperCase()}\u00a0≤\u00a0${exact(target)}`;
     const bare = currentTargets[`${measure}_s`];
     const own = classTargets(currentTargets, measure).map(([name, target]) =>
       say('class-target', { limit: limit(target), name: say('class.' + name) }),

@@ -9,7 +9,7 @@ const linkLabel = links =>
     .map(group => {
       const stores = unique(group.map(link => named('store.', link.store))).join(say('comma'));
       const [{ interval_s: interval }] = group;
-      return interval ? say('copied-every', { stores, interval: span(interval) }) : stores;
+      return interval ? say('copied-every', { stores, interval: exact(interval) }) : stores;
     })
     .join(say('semicolon'));
 

@@ -23,7 +23,7 @@ const formatClasses = classes => classes.map(name => say('class.' + name)).join(
 function formatFigure({ kind, s }) {
   if (s === null || kind === 'no-writes') return say('figure.' + kind);
   if (kind === 'below') return `<\u00a0${span(s)}`;
-  return s ? span(s) : '0';
+  return span(s);
 }
 
 /**

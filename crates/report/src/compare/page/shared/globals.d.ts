@@ -22,5 +22,4 @@ declare function make<Tag extends keyof HTMLElementTagNameMap>(
   attributes?: Attributes,
 ): HTMLElementTagNameMap[Tag];
 declare function shape(tag: string, attributes: Attributes, content?: Content): SVGElement;
-declare function span(seconds: number): string;
 declare function command(line: string): HTMLElement;

@@ -1,0 +1,3 @@
+//! What all HTML pages share.
+
+pub(crate) mod texts;
