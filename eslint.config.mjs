@@ -2,7 +2,8 @@ import js from '@eslint/js';
 
 export default [
   // Scripts from before these checks are exempt.
-  { ignores: ['target/', 'reports/', 'crates/report/src/{run,compare}/page/*.js'] },
+  { ignores: ['crates/report/src/{run,compare}/page/*.js', 'crates/report/src/frame/words.js'] },
+  { ignores: ['target/', 'reports/'] },
   js.configs.recommended,
   {
     // A page's scripts are concatenated and share one scope. `tsc` reports undefined names.

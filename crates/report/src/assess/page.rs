@@ -13,17 +13,23 @@ use super::wording::{self, some};
 use super::{diagram, dr, leftovers, placement};
 use crate::check::text::{label, proof_text};
 use crate::compare::figures::{figure, level, misses, sum, time};
-use crate::format::html::render_data;
+use crate::compare::page::Language;
 use crate::format::labels::display_label;
+use crate::frame::Page;
 
-const STYLE: &str = concat!(include_str!("../compare/page/page.css"), include_str!("page.css"));
+const PAGE: Page = Page {
+    body: include_str!("page.html"),
+    styles: &[include_str!("page.css")],
+    scripts: &[],
+    texts: &[],
+};
 /// The JSON and the graph have the rest.
 const RACKS_MAX: usize = 24;
 const IMPACTS_MAX: usize = 100;
 
 pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
     let ClusterAssessment { risks, advice, inspection, .. } = assessment;
-    let [notes, risks] = [true, false].map(|is_note| {
+    let [minor_risks, risks] = [true, false].map(|is_note| {
         let all = mistakes(&risks.findings);
         let own = all.iter().filter(|it| (it.finding.rule.severity == Severity::Note) == is_note);
         Vec::from_iter(own.map(risk))
@@ -36,8 +42,8 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
         "verdict": wording::verdict(assessment.passes()),
         "cluster": cluster(assessment),
         "risks": risks,
-        "note_count": wording::counted(notes.len(), "note", "notes"),
-        "minor_findings": notes,
+        "minor_count": wording::counted(minor_risks.len(), "note", "notes"),
+        "minor_risks": minor_risks,
         "statistic": wording::statistic(assessment),
         "level": level(&assessment.targets),
         "failures": failures(assessment),
@@ -63,7 +69,7 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
         "reproduce": assessment.reproduce,
         "version": env!("CARGO_PKG_VERSION"),
     });
-    render_data(include_str!("page.html"), &data, STYLE)
+    PAGE.render(&format!("Cluster assessment: {title}"), Language::English, &data)
 }
 
 fn cluster(assessment: &ClusterAssessment<'_>) -> Value {

@@ -1,9 +1,8 @@
-//! Formatting that all reports share: numbers, columns, colours, labels, CSV and HTML.
+//! Formatting that all reports share: numbers, columns, colours, labels, CSV and Markdown.
 
 pub mod columns;
 pub(crate) mod csv_table;
 pub mod decimal;
-pub(super) mod html;
 pub(crate) mod labels;
 pub(crate) mod markdown;
 pub mod paint;

@@ -8,11 +8,11 @@ use serde_json::{Map, Value, json};
 use crate::compare::page::Language;
 
 /// Each file maps a key to its text in every language. No key is in two files.
-const FILES: [&str; 2] = [crate::compare::page::TEXTS, crate::plan::page::TEXTS];
+const FILES: [&str; 3] = [super::TEXTS, crate::compare::page::TEXTS, crate::plan::page::TEXTS];
 
 static CATALOGUE: LazyLock<Map<String, Value>> = LazyLock::new(|| parse(&FILES));
 
-pub(crate) fn parse(files: &[&str]) -> Map<String, Value> {
+pub(super) fn parse(files: &[&str]) -> Map<String, Value> {
     let entries = |file: &&str| -> Map<String, Value> {
         serde_json::from_str(file).expect("the built-in texts are a JSON object")
     };
@@ -41,4 +41,64 @@ pub(crate) fn variant_name(variant: impl Serialize) -> String {
     // A variant with fields is an object whose only key is its name.
     let key = value.as_object().and_then(|fields| fields.keys().next());
     key.map(String::as_str).or(value.as_str()).unwrap_or_default().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::{compare, plan};
+
+    /// Each page that has texts of its own, with the other code that looks them up.
+    fn users() -> [(Map<String, Value>, String); 2] {
+        let notes = include_str!("notes.html");
+        let sentences = include_str!("../plan/wording.rs").replace('"', "'");
+        [(compare::page::PAGE, ""), (plan::page::PAGE, &sentences)]
+            .map(|(page, other)| (page.catalogue(), page.scripts.concat() + notes + other))
+    }
+
+    /// The literal first arguments of `say` and `named`. One that ends in a dot is a prefix.
+    fn literal_keys(code: &str) -> impl Iterator<Item = &str> {
+        let calls = ["say('", "named('"].into_iter().flat_map(|call| code.split(call).skip(1));
+        calls.filter_map(|rest| rest.split('\'').next())
+    }
+
+    fn placeholders(text: &str) -> BTreeSet<&str> {
+        text.split('{').skip(1).filter_map(|rest| rest.split('}').next()).collect()
+    }
+
+    #[test]
+    fn all_texts_are_translated() {
+        for key in CATALOGUE.keys() {
+            let [english, chinese] = Language::ALL.map(|it| find(key, it).unwrap_or_default());
+            assert!(!english.is_empty() && !chinese.is_empty(), "{key} lacks a translation");
+            assert_eq!(placeholders(english), placeholders(chinese), "{key}");
+        }
+    }
+
+    #[test]
+    fn no_text_is_missing_or_in_two_files() {
+        for (texts, code) in users() {
+            for key in literal_keys(&code).filter(|key| !key.ends_with('.')) {
+                assert!(texts.contains_key(key), "{key} is missing");
+            }
+        }
+        assert_eq!(FILES.map(|file| parse(&[file]).len()).iter().sum::<usize>(), CATALOGUE.len());
+    }
+
+    #[test]
+    fn no_text_is_unused() {
+        let code = users().map(|(_, code)| code).concat();
+        let prefixes = Vec::from_iter(literal_keys(&code).filter(|key| key.ends_with('.')));
+        for key in CATALOGUE.keys() {
+            let has_prefix = prefixes.iter().any(|prefix| key.starts_with(*prefix));
+            assert!(has_prefix || code.contains(&format!("'{key}'")), "{key} is unused");
+        }
+    }
+
+    #[test]
+    fn values_are_not_read_as_placeholders() {
+        assert_eq!(fill("{a} and {b}", &[("a", "{b}"), ("b", "c")]), "{b} and c");
+    }
 }

@@ -57,7 +57,7 @@ function survivalCurve(steps, runs, censored) {
   ];
   const tick = s => [
     shape('path', { d: `M${x(s)},${top}V${top + height}`, class: 'rule' }),
-    shape('text', { x: x(s), y: top + height + 16, class: 'middle' }, span(s)),
+    shape('text', { x: x(s), y: top + height + 16, class: 'middle' }, exact(s)),
   ];
   const label = say('survival-note', { runs, censored });
   return shape(
@@ -77,7 +77,7 @@ const axis = (place, marks) =>
   shape(
     'svg',
     { viewBox: '0 0 162 14', class: 'strip' },
-    marks.map(s => shape('text', { x: place(s) + 1, y: 11, class: 'middle' }, span(s))),
+    marks.map(s => shape('text', { x: place(s) + 1, y: 11, class: 'middle' }, exact(s))),
   );
 
 /** The same on one line, to be read beside others: a stroke for each span that was seen. */

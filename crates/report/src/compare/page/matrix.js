@@ -1,5 +1,21 @@
 // Matrix: the answer: every design under every disaster, or every service of a single design.
 
+/** One end of what was seen: a span, or that it was not seen to end. */
+const reached = (s, censored, resolution) =>
+  censored ? say('not-back') : s ? span(s) : resolution ? `<\u00a0${span(resolution)}` : '–';
+
+const orMore = (s, atLeast) =>
+  s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
+
+const percent = share => `${(share * 100).toFixed(share && share < 0.0995 ? 1 : 0)} %`;
+const outOf = ({ events, of }) => `${events}/${of}`;
+
+/** Why a disaster cannot strike a design: `it has no metastore`. */
+const lacks = why => {
+  const what = /^it has no (.+)$/.exec(why);
+  return what ? say('lacks', { what: what[1] }) : named('why.', why);
+};
+
 const cells = data.summary.cells.map((cell, at) => ({ ...cell, ...data.cells[at], at }));
 const runsOf = ({ verdicts }) => verdicts.passed + verdicts.violated + verdicts.inconclusive;
 const designs = unique(cells.map(cell => cell.architecture));

@@ -10,28 +10,22 @@ use hadr_check::CheckReport;
 use hadr_runner::Record;
 use serde_json::Value;
 
-use crate::format::html;
+use crate::frame::{self, Page};
 
-const TEMPLATE: &str = include_str!("page.html");
-pub(crate) const STYLES: [&str; 6] = [
-    include_str!("page.css"),
+/// The plan's page also uses these styles and texts.
+pub(crate) const STYLE: &str = concat!(
     include_str!("matrix.css"),
     include_str!("cell.css"),
     include_str!("designs.css"),
     include_str!("summary.css"),
     include_str!("media.css"),
-];
-pub(crate) const TEXTS: &str = include_str!("texts.json");
-/// The scripts that do not depend on a comparison's data. The plan's page also uses them.
-pub(crate) const SHARED_SCRIPT: &str = concat!(
-    include_str!("words.js"),
-    include_str!("shared/durations.js"),
-    include_str!("shared/format.js"),
-    include_str!("shared/diagram.js"),
-    include_str!("shared/frame.js"),
 );
-const SCRIPTS: [&str; 21] = [
-    SHARED_SCRIPT,
+pub(crate) const TEXTS: &str = include_str!("texts.json");
+pub(crate) const PAGE: Page =
+    Page { body: include_str!("page.html"), styles: &[STYLE], scripts: SCRIPTS, texts: &[TEXTS] };
+const SCRIPTS: &[&str] = &[
+    frame::SCRIPT,
+    frame::REPORT_SCRIPT,
     include_str!("matrix.js"),
     include_str!("curves.js"),
     include_str!("assessment/format.js"),
@@ -117,79 +111,26 @@ pub fn page_with(
     links: &[Vec<ReplicationLink>],
 ) -> String {
     let mut data = data::data(summary, source);
+    data["notes"] = document["notes"].clone();
     data["summary"] = document;
     for (index, links) in links.iter().enumerate() {
         data["designs"][index]["links"] = serde_json::json!(links);
     }
-    let parts = [
-        ("style", STYLES.concat()),
-        ("texts", TEXTS.replace('<', "\\u003c")),
-        ("data", html::embed_json(&data)),
-        ("script", SCRIPTS.concat()),
-    ];
-    html::render(TEMPLATE, &[("language", language.code())], &parts)
+    PAGE.render("hadr", language, &data)
 }
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
     use crate::format::labels::display_label;
 
-    fn texts() -> serde_json::Map<String, Value> {
-        let texts: Value = serde_json::from_str(TEXTS).expect("the texts are JSON");
-        texts.as_object().expect("by key").clone()
-    }
-
-    #[test]
-    fn all_texts_are_translated() {
-        for (key, text) in texts() {
-            for language in Language::ALL {
-                let translation = text[language.code()].as_str().unwrap_or_default();
-                assert!(!translation.is_empty(), "{key} has no {language:?} translation");
-            }
-            // All translations must use the same placeholders.
-            let placeholders = |language: Language| {
-                let translation = text[language.code()].as_str().unwrap_or_default();
-                let placeholders =
-                    translation.split('{').skip(1).filter_map(|rest| rest.split('}').next());
-                placeholders.map(str::to_string).collect::<BTreeSet<_>>()
-            };
-            assert_eq!(placeholders(Language::English), placeholders(Language::Chinese), "{key}");
-        }
-    }
-
     #[test]
     fn phase_names_match_the_text_reports() {
-        for (key, text) in texts() {
+        let texts: Value = serde_json::from_str(TEXTS).expect("the texts are JSON");
+        for (key, text) in texts.as_object().expect("by key") {
             if let Some(phase) = key.strip_prefix("phase.") {
                 assert_eq!(text["en"], display_label(phase));
             }
         }
-    }
-
-    #[test]
-    fn no_text_is_missing_or_unused() {
-        let texts = texts();
-        let keys_passed_to = |call: &'static str| {
-            let calls = SCRIPTS.into_iter().flat_map(move |script| script.split(call).skip(1));
-            calls.filter_map(|rest| rest.split('\'').next()).map(str::to_string)
-        };
-        let used: BTreeSet<String> =
-            keys_passed_to("say('").chain(keys_passed_to("named('")).collect();
-        let is_family = |key: &&String| key.ends_with('.');
-        let missing = used.iter().filter(|key| !is_family(key) && !texts.contains_key(*key));
-        let missing: Vec<_> = missing.collect();
-        assert!(missing.is_empty(), "{missing:?}");
-        // Keys with a prefix such as `severity.` are looked up dynamically.
-        let families: Vec<&String> = used.iter().filter(is_family).collect();
-        let unused = |key: &&String| {
-            let quoted = format!("'{key}'");
-            !SCRIPTS.iter().any(|script| script.contains(&quoted))
-                && !families.iter().any(|family| key.starts_with(&***family))
-        };
-        let unused: Vec<_> = texts.keys().filter(unused).collect();
-        assert!(unused.is_empty(), "{unused:?}");
     }
 }

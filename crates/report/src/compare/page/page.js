@@ -65,7 +65,6 @@ function terms() {
 }
 
 function render() {
-  document.documentElement.lang = state.language;
   for (const part of [head, renderPlanes, renderTargets, renderVerdicts, designSections]) part();
   for (const part of [renderAnnual, renderAssumptions, sure, terms, openCell]) part();
 }
@@ -80,6 +79,6 @@ document.addEventListener('click', event => {
 document.addEventListener('keydown', event => {
   if (event.key === 'Escape' && !$('cell').hidden) location.hash = '-';
 });
-expandWhenPrinting('#designs');
+expandWhenPrinting(':is(#designs, #notes)');
 window.addEventListener('hashchange', openCell);
 render();

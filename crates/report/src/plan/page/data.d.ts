@@ -118,6 +118,3 @@ declare const data: {
   reproduce: string;
   version: string;
 };
-
-/** By key and language. */
-declare const texts: Record<string, Record<string, string>>;

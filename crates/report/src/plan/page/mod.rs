@@ -9,11 +9,14 @@ use super::Report;
 use super::text::worst_by_targets;
 use super::wording::Wording;
 use crate::compare::page::{self as comparison, Language};
-use crate::format::html;
-use crate::frame::texts::parse;
+use crate::frame::{self, Page};
 
-const TEMPLATE: &str = include_str!("page.html");
-const STYLE: &str = include_str!("page.css");
+pub(crate) const PAGE: Page = Page {
+    body: include_str!("page.html"),
+    styles: &[comparison::STYLE, include_str!("page.css")],
+    scripts: &[frame::SCRIPT, frame::REPORT_SCRIPT, SCRIPT],
+    texts: &[comparison::TEXTS, TEXTS],
+};
 pub(crate) const TEXTS: &str = include_str!("texts.json");
 const SCRIPT: &str = concat!(
     include_str!("format.js"),
@@ -84,64 +87,5 @@ fn data(report: &Report<'_>) -> Value {
 }
 
 pub(super) fn page(report: &Report<'_>, language: Language) -> String {
-    let texts = parse(&[comparison::TEXTS, TEXTS]);
-    let parts = [
-        ("style", comparison::STYLES.concat() + STYLE),
-        ("texts", html::embed_json(&Value::Object(texts))),
-        ("data", html::embed_json(&data(report))),
-        ("script", [comparison::SHARED_SCRIPT, SCRIPT].concat()),
-    ];
-    html::render(TEMPLATE, &[("language", language.code())], &parts)
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::*;
-
-    /// The code that looks up texts, with one kind of quote.
-    static SOURCE: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
-        [SCRIPT, include_str!("../wording.rs")].concat().replace('"', "'")
-    });
-
-    /// The literal first arguments of `say` and `named`. One that ends in a dot is a prefix.
-    fn used_keys() -> Vec<&'static str> {
-        let calls = ["say('", "named('"].into_iter().flat_map(|call| SOURCE.split(call).skip(1));
-        calls.filter_map(|rest| rest.split('\'').next()).collect()
-    }
-
-    fn placeholders(text: &str) -> BTreeSet<&str> {
-        text.split('{').skip(1).filter_map(|rest| rest.split('}').next()).collect()
-    }
-
-    #[test]
-    fn all_texts_are_translated() {
-        for (key, text) in parse(&[TEXTS]) {
-            let [english, chinese] =
-                Language::ALL.map(|language| text[language.code()].as_str().unwrap_or_default());
-            assert!(!english.is_empty() && !chinese.is_empty(), "{key} lacks a translation");
-            assert_eq!(placeholders(english), placeholders(chinese), "{key}");
-        }
-    }
-
-    #[test]
-    fn no_text_is_missing_or_replaces_a_shared_one() {
-        let (own, shared) = (parse(&[TEXTS]), parse(&[comparison::TEXTS]));
-        for key in used_keys().into_iter().filter(|key| !key.ends_with('.')) {
-            assert!(own.contains_key(key) || shared.contains_key(key), "{key} is missing");
-        }
-        for key in own.keys() {
-            assert!(!shared.contains_key(key), "the comparison page also has {key}");
-        }
-    }
-
-    #[test]
-    fn no_text_is_unused() {
-        let prefixes = Vec::from_iter(used_keys().into_iter().filter(|key| key.ends_with('.')));
-        for key in parse(&[TEXTS]).keys() {
-            let has_prefix = prefixes.iter().any(|prefix| key.starts_with(*prefix));
-            assert!(has_prefix || SOURCE.contains(&format!("'{key}'")), "{key} is unused");
-        }
-    }
+    PAGE.render("hadr", language, &data(report))
 }

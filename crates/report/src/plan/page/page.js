@@ -8,7 +8,6 @@ const risksSection = plan => [
 
 function render() {
   const plan = data.plan ?? data.closest_plan;
-  document.documentElement.lang = state.language;
   renderHead(say('plan-title', { estate: data.estate }));
   const sections = {
     summary: answerSection(),
@@ -39,5 +38,5 @@ document.addEventListener('click', ({ target }) => {
   render();
   document.querySelectorAll('details').forEach((details, index) => (details.open = wasOpen[index]));
 });
-expandWhenPrinting('#results');
+expandWhenPrinting(':is(#results, #notes)');
 render();

@@ -76,7 +76,7 @@ function draw() {
 
   order.forEach((id, place) => {
     if (place % 2) return;
-    pen.fillStyle = colour('stripe');
+    pen.fillStyle = colour('panel');
     pen.fillRect(0, lanesTop + place * ROW, width, ROW);
   });
   pen.save();
@@ -206,7 +206,7 @@ function drawRequests(pen, x, box, stroke) {
       `${HEARD[heard]} after ${span(to - from)}, sent at ${seconds(from)}`;
     const area = box(from, to, y, heard ? 7 : 5, about);
     if (!area) continue;
-    pen.fillStyle = colour(heard ? (heard === 1 ? 'late' : 'fault') : 'good');
+    pen.fillStyle = colour(heard ? (heard === 1 ? 'late' : 'fault') : 'served');
     pen.fillRect(...area);
     if (heard < 2) continue;
     const end = x(to); // a cross where it failed

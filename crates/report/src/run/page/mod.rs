@@ -6,11 +6,17 @@ pub(crate) use data::{timeline_json, us};
 use hadr_runner::{Record, Trace};
 use hadr_systems::notes::Notes;
 
-use crate::format::html;
+use crate::compare::page::Language;
+use crate::frame::{self, Page};
 
-const TEMPLATE: &str = include_str!("page.html");
-const STYLE: &str = include_str!("page.css");
-const SCRIPTS: [&str; 4] = [
+const PAGE: Page = Page {
+    body: include_str!("page.html"),
+    styles: &[include_str!("page.css")],
+    scripts: SCRIPTS,
+    texts: &[],
+};
+const SCRIPTS: &[&str] = &[
+    frame::SCRIPT,
     include_str!("view.js"),
     include_str!("lanes.js"),
     include_str!("metrics/charts.js"),
@@ -32,10 +38,5 @@ pub fn page_with(
     let mut data = data::data(record, trace);
     crate::notes::write_to(notes, &mut data["run"]);
     data["metrics"] = charts.into();
-    let parts = [
-        ("style", STYLE.to_string()),
-        ("data", html::embed_json(&data)),
-        ("script", SCRIPTS.concat()),
-    ];
-    html::render(TEMPLATE, &[("title", &record.scenario)], &parts)
+    PAGE.render(&record.scenario, Language::English, &data)
 }

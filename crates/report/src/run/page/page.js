@@ -1,13 +1,5 @@
 // The page around the lanes: verdict, measures, the whole run at a glance, the story, the pointer.
 
-/** An element with text or children; text is never read as markup. */
-function make(tag, content, kind) {
-  const element = document.createElement(tag);
-  if (kind) element.className = kind;
-  element.append(...[content].flat().filter(part => part !== null));
-  return element;
-}
-
 function head() {
   const lineage = run.lineage.length ? ` · fork lineage ${run.lineage.join('/')}` : '';
   $('head').append(
@@ -82,7 +74,7 @@ function measures() {
         make('div', data.service_level, 'faint'),
         make('div', said.filter(part => part).join(', '), 'faint'),
         ...data.harm[name].map(text => make('div', text, 'violated')),
-        make('div', service.noticed ? `Full recovery: ${long ? minutes(service.rto_s) : rto}` : ''),
+        make('div', service.noticed ? `Full recovery: ${long ? span(service.rto_s) : rto}` : ''),
         make('table', rows),
       ]),
     );
@@ -120,7 +112,7 @@ function phaseKey() {
 function overview() {
   const { pen, width, height } = sheet($('overview'), 30);
   const x = s => GUTTER + (s / END) * (width - GUTTER);
-  pen.fillStyle = colour('stripe');
+  pen.fillStyle = colour('panel');
   pen.fillRect(GUTTER, 0, width - GUTTER, height);
   const band = (from, to, y, tall, ink) => {
     pen.fillStyle = ink;

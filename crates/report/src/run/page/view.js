@@ -1,7 +1,5 @@
 // The window on the run: which seconds are shown, and how people move it.
 
-const $ = id => document.getElementById(id);
-const data = JSON.parse($('data').textContent);
 const run = data.run;
 const END = run.sim_s;
 const NARROWEST = 0.0005;
@@ -40,15 +38,6 @@ function showOutage() {
 }
 
 const seconds = (s, digits = 3) => s.toFixed(digits) + ' s';
-
-/** A span as people say it: 0.4 ms, 12 ms, 4.109 s. */
-function span(s) {
-  if (s < 0.001) return (s * 1e6).toFixed(0) + ' µs';
-  return s < 0.1 ? (s * 1e3).toFixed(s < 0.01 ? 2 : 1) + ' ms' : seconds(s);
-}
-
-/** A long span in minutes: 30 min 2 s. */
-const minutes = s => `${Math.floor(Math.round(s) / 60)} min ${Math.round(s) % 60} s`;
 
 /** Round moments within the window, at most one every 90 pixels. */
 function ticks(width) {

@@ -86,7 +86,7 @@ function recoveryChart(recommendation) {
     shape('text', { x: 0, y: 14, class: 'title' }, title),
     CHART_TIMES.filter(time => low <= time && time <= high).map(time => [
       shape('path', { d: `M${left},${yOf(time)}H${right}`, class: 'rule' }),
-      shape('text', { x: left - 8, y: yOf(time) + 4, class: 'end' }, span(time)),
+      shape('text', { x: left - 8, y: yOf(time) + 4, class: 'end' }, exact(time)),
     ]),
     costTicks(maxCost).map(cost =>
       shape('text', { x: xOf(cost), y: bottom + 18, class: 'middle' }, compact.format(cost)),

@@ -30,7 +30,7 @@ function drawChart(canvas, lines) {
   /** @param {number} value */
   const y = value => bottom - (value / highest) * (bottom - top);
 
-  pen.fillStyle = colour('stripe');
+  pen.fillStyle = colour('panel');
   pen.fillRect(left, top - 5, width - left, bottom - top + 10);
   pen.fillStyle = colour('faint');
   pen.textAlign = 'right';

@@ -1,4 +1,4 @@
-// What words.js defines, and the types that the data of both pages have.
+// What words.js defines, and the types that the data of the comparison and the plan have.
 
 interface Figure {
   kind: 'value' | 'below' | 'no-writes' | 'unknown' | 'unbounded' | 'permanent';
@@ -10,6 +10,8 @@ type TargetVerdict = 'met' | 'provisionally-met' | 'unknown' | 'provisionally-mi
 type Content = Node | string | number | null | undefined | Content[];
 type Attributes = Record<string, string | number | boolean>;
 
+/** By key and language. */
+declare const texts: Record<string, Record<string, string>>;
 declare const state: { language: string; service: string | null };
 
 declare function $(id: string): HTMLElement;
@@ -21,5 +23,4 @@ declare function make<Tag extends keyof HTMLElementTagNameMap>(
   className?: string,
   attributes?: Attributes,
 ): HTMLElementTagNameMap[Tag];
-declare function shape(tag: string, attributes: Attributes, content?: Content): SVGElement;
 declare function command(line: string): HTMLElement;

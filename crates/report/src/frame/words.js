@@ -20,30 +20,6 @@ function make(tag, content, kind, attributes = {}) {
   return element;
 }
 
-/** An element of a drawing. */
-function shape(tag, attributes, content = []) {
-  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  element.append(...[content].flat(Infinity).filter(part => part !== null));
-  return element;
-}
-
-/** One end of what was seen: a span, or that it was not seen to end. */
-const reached = (s, censored, resolution) =>
-  censored ? say('not-back') : s ? span(s) : resolution ? `<\u00a0${span(resolution)}` : '–';
-
-const orMore = (s, atLeast) =>
-  s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
-
-const percent = share => `${(share * 100).toFixed(share && share < 0.0995 ? 1 : 0)} %`;
-const outOf = ({ events, of }) => `${events}/${of}`;
-
-/** Why a disaster cannot strike a design: `it has no metastore`. */
-const lacks = why => {
-  const what = /^it has no (.+)$/.exec(why);
-  return what ? say('lacks', { what: what[1] }) : named('why.', why);
-};
-
 /** A command that a click copies. */
 function command(line) {
   const button = make('button', say('copy'), 'copy', { type: 'button' });

@@ -2,6 +2,14 @@
 
 const DIAGRAM = { column: 170, box: 136, header: 104, row: 34 };
 
+/** An SVG element. @param {string} tag @param {Attributes} attributes @param {Content} content */
+function shape(tag, attributes, content = []) {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, `${value}`);
+  element.append(...make('div', content).childNodes);
+  return element;
+}
+
 /**
  * @param {number} firstX The centre of its first site.
  * @param {number} siteCount
