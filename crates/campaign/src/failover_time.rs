@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_runner::record::{Record, Rto, ServiceRecord};
+use hadr_measure::evidence::TracedPhase;
+use hadr_runner::internal::phase_kind;
+use hadr_runner::record::{Phase, Record, Rto, ServiceRecord};
 
 use crate::compare::counted_runs;
 use crate::summary::Spread;
 
-/// The phases that follow the recovery of the servers.
-const CLIENT_PHASES: [&str; 2] = ["client retry", "client reconnect"];
 /// A shorter wait is ordinary back-off, which needs no explanation.
 const CLIENT_WAIT_MIN: SimDuration = SimDuration::from_secs(5);
 /// So is a wait that fits into the RTO more often than this.
@@ -75,12 +75,11 @@ impl FailoverSummary {
     pub fn of(records: &[Record], service: &str) -> FailoverSummary {
         let all = Vec::from_iter(counted_runs(records).filter_map(|record| {
             let service = record.services.iter().find(|one| one.name == service)?;
-            Some((service, failover_time(record, service)))
+            Some((record, service, failover_time(record, service)))
         }));
-        let failed_over = || all.iter().filter_map(|(service, time)| Some((*service, (*time)?)));
 
-        let mut waits =
-            Vec::from_iter(failed_over().filter_map(|(service, time)| client_wait(service, time)));
+        let waits = all.iter().filter_map(|&(run, service, time)| client_wait(run, service, time?));
+        let mut waits = Vec::from_iter(waits);
         waits.sort();
         let client_wait = (all.len() < 2 * waits.len()).then(|| {
             let (duration, cause) = waits[(waits.len() - 1) / 2];
@@ -89,17 +88,22 @@ impl FailoverSummary {
 
         let censored = Rto::LongerThan(SimDuration::ZERO);
         FailoverSummary {
-            runs: failed_over().count() as u64,
-            time: Spread::of(all.iter().map(|(_, time)| time.map_or(censored, Rto::Lasted))),
+            runs: all.iter().filter(|(.., time)| time.is_some()).count() as u64,
+            time: Spread::of(all.iter().map(|(.., time)| time.map_or(censored, Rto::Lasted))),
             client_wait,
         }
     }
 }
 
 /// The duration and main cause of the clients' wait, if it is a large part of the RTO.
-fn client_wait(service: &ServiceRecord, failover: SimDuration) -> Option<(SimDuration, &str)> {
+fn client_wait<'a>(
+    record: &Record,
+    service: &'a ServiceRecord,
+    failover: SimDuration,
+) -> Option<(SimDuration, &'a str)> {
     let Rto::Lasted(rto) = service.measure.rto else { return None };
-    let phases = || service.phases.iter().filter(|phase| CLIENT_PHASES.contains(&&*phase.name));
+    let is_client_wait = |phase: &&Phase| phase_kind(record, phase) == TracedPhase::ClientWait;
+    let phases = || service.phases.iter().filter(is_client_wait);
     let waited = phases().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
     // The critical path may consist of the client's timeout alone, which began before the failover.
     let waited = waited.min(rto.saturating_sub(failover));

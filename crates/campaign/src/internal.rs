@@ -22,7 +22,7 @@ pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
 pub use crate::fuzz::share::Share;
 pub use crate::grade::Grade;
 use crate::recovery::Figure;
-pub use crate::recovery::basis::is_assumed;
+pub use crate::recovery::basis::{Basis, basis_of, is_assumed, is_repair, is_restore};
 pub use crate::recovery::stores::{SHARDED, STREAM_LAG, knows_stores_of};
 use crate::volumes::Volumes;
 pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, transfer_time};

@@ -31,6 +31,8 @@ pub struct Evidence {
     /// Whether the faults came too early or too late to show their effect, or were only commands
     /// that failed.
     pub faults_misfired: Option<bool>,
+    /// The kind of each recovery phase of the run, by name. Protocol steps are omitted.
+    pub phase_kinds: Option<BTreeMap<String, TracedPhase>>,
     /// `None` unless the workload runs batch jobs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub jobs: Option<JobTotals>,
@@ -42,6 +44,28 @@ pub struct Evidence {
     pub consumption: Vec<Consumption>,
     #[serde(skip_serializing_if = "NamedEvents::is_empty")]
     pub named_events: NamedEvents,
+}
+
+/// What a service waited for in a phase of its critical path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TracedPhase {
+    /// A step of the servers, such as failure detection or an election.
+    Protocol,
+    /// A client's timeouts and back-off, after the last step of the servers.
+    ClientWait,
+    /// The next request. The path does not show why the earlier ones failed.
+    Idle,
+    /// The end of a fault, or a command that the scenario schedules.
+    FaultWait,
+    /// The operator's response to the alert.
+    OnCall,
+    /// The operator's decision to fail over to another site.
+    Decision,
+    /// The steps of a site failover, up to the redirection of the clients.
+    Runbook,
+    /// The runbook's restart of the applications.
+    ClientRestart,
 }
 
 /// What the faults of a run did to its batch jobs.

@@ -3,6 +3,7 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::cost::CostParts;
+pub use hadr_campaign::internal::Basis;
 use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
 use hadr_systems::notes::Notes;
@@ -242,16 +243,21 @@ pub struct Phase {
     pub name: String,
     pub s: Seconds,
     pub basis: Basis,
+    #[serde(skip)]
+    pub kind: PhaseKind,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Basis {
-    Simulated,
-    /// From volumes, bandwidths and intervals.
-    Computed,
-    /// Operators' times, lead times and the length of a fault.
-    Assumed,
+/// The phases that reports single out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PhaseKind {
+    Restore,
+    /// Any other phase that the application's own scenario shows.
+    Other,
+    /// The wait for restore bandwidth that applications share, or that a link limits.
+    RestoreWait,
+    ScaleUp,
+    /// The lag that the peak load of all applications on the link adds.
+    SharedLink,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

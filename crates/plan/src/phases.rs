@@ -1,6 +1,6 @@
 //! Splits an RTO or RPO into phases that are simulated, computed or assumed.
 
-use hadr_campaign::internal::{CellFigures, is_assumed};
+use hadr_campaign::internal::{CellFigures, basis_of, is_restore};
 use hadr_campaign::recovery::Seconds;
 use hadr_core::engine::time::SimDuration;
 
@@ -8,7 +8,7 @@ use crate::Disaster;
 use crate::arithmetic::{DETECTION, ISOLATION, LOGICAL_RESPONSE};
 use crate::estate::{Measure, Target};
 use crate::finalist::{Computed, Part};
-use crate::outcome::{Basis, Measured, Phase};
+use crate::outcome::{Basis, Measured, Phase, PhaseKind};
 use crate::verdicts::{Rule, sample, tail};
 
 pub(crate) fn measured(
@@ -18,16 +18,20 @@ pub(crate) fn measured(
     figures: &CellFigures,
     measure: Measure,
 ) -> Measured {
-    let phase = |name: &str, time, basis| Phase { name: name.to_owned(), s: Seconds(time), basis };
+    let phase = |name: &str, time, basis| Phase {
+        name: name.to_owned(),
+        s: Seconds(time),
+        basis,
+        kind: PhaseKind::Other,
+    };
     let own = if measure == Measure::Rto {
         &figures.headline.rto_phases
     } else {
         &figures.tail_rpo_phases
     };
-    let mut phases = Vec::from_iter(own.iter().map(|it| match it.computed {
-        _ if is_assumed(it) => phase(&it.name, it.s.0, Basis::Assumed),
-        true => phase(&it.name, it.s.0, Basis::Computed),
-        false => phase(&it.name, it.s.0, Basis::Simulated),
+    let mut phases = Vec::from_iter(own.iter().map(|it| {
+        let kind = if is_restore(it) { PhaseKind::Restore } else { PhaseKind::Other };
+        Phase { kind, ..phase(&it.name, it.s.0, basis_of(it)) }
     }));
 
     if measure == Measure::Rto && computed.fails_over && part.subject.shape().is_automatic() {
@@ -57,10 +61,19 @@ pub(crate) fn measured(
             let rest = phase("simulated", simulated.saturating_sub(wait), Basis::Simulated);
             phases.splice(0..0, [phase(name, wait, Basis::Assumed), rest]);
         }
-        phases.push(phase("restore-wait", computed.restore_wait, Basis::Computed));
-        phases.push(phase("scale-up", computed.scale_up, Basis::Assumed));
+        phases.push(Phase {
+            kind: PhaseKind::RestoreWait,
+            ..phase("restore-wait", computed.restore_wait, Basis::Computed)
+        });
+        phases.push(Phase {
+            kind: PhaseKind::ScaleUp,
+            ..phase("scale-up", computed.scale_up, Basis::Assumed)
+        });
     } else {
-        phases.push(phase("shared-link", computed.link_lag, Basis::Computed));
+        phases.push(Phase {
+            kind: PhaseKind::SharedLink,
+            ..phase("shared-link", computed.link_lag, Basis::Computed)
+        });
     }
     phases.retain(|it| !it.s.0.is_zero());
 

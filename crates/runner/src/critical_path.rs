@@ -2,25 +2,60 @@
 //! walk itself is in the engine.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::cause::{CriticalPath, EventKind, RecordingGap, Stretch};
 use hadr_core::engine::id::EventId;
+use hadr_core::engine::process::Tracepoint;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
 use hadr_core::model::{Operations, Registry};
+use hadr_measure::evidence::TracedPhase;
+use hadr_measure::internal::level_phases;
 use hadr_measure::{Outage, ServiceMeasure};
 use hadr_oracle::Gap;
 use hadr_scenario::vocabulary::{LATENT, REPAIR, START_UP, STILL_FAILING};
 
-use super::record::Phase;
+use super::record::{Phase, Record};
 
 /// A delivery this slow implies a retransmission.
 const RETRANSMIT_THRESHOLD: SimDuration = SimDuration::from_secs(1);
 /// Shorter idle periods reflect only the request rate, and stay in the surrounding phase instead of
 /// becoming `STILL_FAILING`.
 const STILL_FAILING_MIN: SimDuration = SimDuration::from_secs(10);
+
+/// The tracepoints that end the phases of a site failover. The released `TracepointSpec` has no
+/// field for the kind.
+const SITE_FAILOVER: [(Tracepoint, TracedPhase); 4] = [
+    (Tracepoint::named("sites/answered"), TracedPhase::OnCall),
+    (Tracepoint::named("sites/decided"), TracedPhase::Decision),
+    (Tracepoint::named("sites/moved"), TracedPhase::Runbook),
+    (Tracepoint::named("sites/restarting-client"), TracedPhase::ClientRestart),
+];
+/// The phases that this module adds, and the values of `ServiceSpec::last_phase` that stand for
+/// a client's wait. Other last phases, such as the completion of a job, are work of the servers.
+const COMMON_PHASES: [(&str, TracedPhase); 5] = [
+    (REPAIR, TracedPhase::FaultWait),
+    (STILL_FAILING, TracedPhase::Idle),
+    (LATENT, TracedPhase::Idle),
+    ("client retry", TracedPhase::ClientWait),
+    ("client reconnect", TracedPhase::ClientWait),
+];
+
+/// The kinds of the phases in `record`, at both levels.
+pub(super) fn phase_kinds(record: &Record, registry: &Registry) -> BTreeMap<String, TracedPhase> {
+    let strict = record.services.iter().flat_map(|service| &service.phases);
+    let at_level = record.evidence().services.values().flat_map(level_phases);
+    let mut seen = BTreeSet::from_iter(strict.map(|phase| phase.name.as_str()));
+    seen.extend(at_level.map(|(name, ..)| name.as_str()));
+
+    let ends = registry.phase_ends();
+    let failover = SITE_FAILOVER.iter().filter_map(|(end, kind)| Some((*ends.get(end)?, *kind)));
+    let kinds = failover.chain(COMMON_PHASES).filter(|(name, _)| seen.contains(name));
+    kinds.map(|(name, kind)| (name.to_owned(), kind)).collect()
+}
 
 /// Splits critical paths into phases.
 pub(super) struct PathAnalyser<'a> {

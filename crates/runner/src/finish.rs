@@ -10,7 +10,7 @@ use hadr_faults::{End, InjectionOutcome, Kind, SkipReason, When};
 use hadr_measure::{Loss, Measured};
 use hadr_oracle::Gap;
 
-use super::critical_path::PathAnalyser;
+use super::critical_path::{PathAnalyser, phase_kinds};
 use super::objectives::Objectives;
 use super::record::{
     ExitRecord, FailoverRecord, FaultRecord, MessageCountRow, Phase, Record, ResourceRecord,
@@ -130,6 +130,7 @@ impl Session {
             service.phases = phases;
             record.gaps.extend(gaps);
         }
+        record.evidence_mut().phase_kinds = Some(phase_kinds(&record, &self.registry));
         Objectives::by(&self.scenario).apply_to(&mut record);
         record
     }

@@ -2,7 +2,7 @@
 
 use hadr_core::history::EventName;
 use hadr_core::model::{Names, Registry};
-use hadr_measure::evidence::{Evidence, NamedEvent};
+use hadr_measure::evidence::{Evidence, NamedEvent, TracedPhase};
 use hadr_oracle::internal::{DIVERGENCE, StepSpan};
 use hadr_oracle::{PROPERTIES, Property};
 pub use hadr_pipe::stop_programs;
@@ -10,7 +10,8 @@ pub use hadr_pipe::stop_programs;
 use crate::coverage::Coverage;
 use crate::destroyed::DestroyedData;
 pub use crate::hypothetical::HypotheticalSystems;
-use crate::record::Record;
+use crate::record::{Phase, Record};
+use crate::released_text;
 use crate::search::CheckedRun;
 pub use crate::server_state::mechanisms::Mechanism;
 use crate::session::Session;
@@ -45,6 +46,14 @@ pub const fn evidence(record: &Record) -> &Evidence {
 
 pub const fn evidence_mut(record: &mut Record) -> &mut Evidence {
     record.evidence_mut()
+}
+
+/// What the service waited for in one of the record's phases.
+pub fn phase_kind(record: &Record, phase: &Phase) -> TracedPhase {
+    match &record.evidence().phase_kinds {
+        Some(kinds) => kinds.get(&phase.name).copied().unwrap_or(TracedPhase::Protocol),
+        None => released_text::phase_kind(&phase.name),
+    }
 }
 
 /// The occurrences of a model's event, in time order. Empty unless the run has a full timeline.

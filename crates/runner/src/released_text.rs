@@ -2,7 +2,23 @@
 //!
 //! The wording here is that of the stored files, so it must not follow the current messages.
 
+use hadr_measure::evidence::TracedPhase;
+
 use crate::record::{DestroyedData, Gap};
+
+/// The kind of a phase that a release up to 0.3.0 has named.
+pub(crate) fn phase_kind(name: &str) -> TracedPhase {
+    match name {
+        "client retry" | "client reconnect" => TracedPhase::ClientWait,
+        "still failing" | "latent" => TracedPhase::Idle,
+        "repair" => TracedPhase::FaultWait,
+        "on call" => TracedPhase::OnCall,
+        "decision" => TracedPhase::Decision,
+        "runbook" => TracedPhase::Runbook,
+        "client restart" => TracedPhase::ClientRestart,
+        _ => TracedPhase::Protocol,
+    }
+}
 
 /// The loss in the message of a [`DestroyedData::PROPERTY`] violation.
 pub(crate) fn destroyed_data(message: &str) -> Option<DestroyedData> {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::evaluate::{Inputs, Study};
 use super::{Assessment, CellAssessment};
 use crate::cost::object_storage_per_tb;
-use crate::recovery::{FailureClass, OPERATOR_PHASES};
+use crate::recovery::FailureClass;
 use crate::volumes::seconds;
 use crate::year::annual_rate;
 
@@ -61,7 +61,7 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
     let cells = found.cells.iter().zip(&inputs.models);
     let cells = cells.filter(|(cell, _)| cell.architecture == design.name);
     let operators = cells.clone().filter_map(|(cell, _)| {
-        let phases = cell.rto_phases.iter().filter(|one| OPERATOR_PHASES.contains(&&*one.name));
+        let phases = cell.rto_phases.iter().filter(|phase| phase.kind.is_operator_work());
         phases.map(|phase| phase.s.0).reduce(SimDuration::saturating_add)
     });
     let delays = cells.clone().filter_map(|(_, model)| model.as_ref()?.detection_delay());

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 
 use super::{Assessment, DesignVerdict, TargetVerdict};
+use crate::recovery::basis::PhaseKind;
 use crate::recovery::{FailureClass, Figure};
 
 /// The recommendation.
@@ -174,7 +175,7 @@ pub(super) fn restore_limits(assessment: &Assessment) -> Vec<RestoreLimit> {
         let mut phases =
             cells.filter(|cell| cell.class == Some(class)).flat_map(|cell| &cell.headline_phases);
         phases
-            .any(|phase| phase.computed && ["restore", "copy-back"].contains(&&*phase.name))
+            .any(|phase| matches!(phase.kind, PhaseKind::Restore | PhaseKind::CopyBack))
             .then_some(RestoreLimit { class, rto: fastest.rto_tail })
     };
     assessment.classes.iter().filter_map(limit).collect()

@@ -12,10 +12,9 @@ use hadr_runner::record::{Outage, Phase, Record, Rto, ServiceMeasure, ServiceRec
 use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::Scenario;
 
+use super::basis::{PhaseKind, total};
 use super::computed_loss::leave_unrecovered;
-use super::figure::{COMPUTED_MAX, total};
-use super::restore::RESPONSE;
-use super::rpo::REPLICATION_LAG;
+use super::figure::COMPUTED_MAX;
 use super::{
     Estimate, Figure, FigureKind, RecoveryModel, elapsed, first_fault_at, is_unrecovered,
     other_interruptions, switched_at,
@@ -110,7 +109,7 @@ fn computed_phases(estimate: Option<&Estimate>) -> Vec<Phase> {
     let bounded = estimate.into_iter().filter(|estimate| estimate.rto != Figure::UNBOUNDED);
     // No request fails during the response to damaged data, so the run has not measured it.
     let phases = bounded.flat_map(|estimate| &estimate.rto_phases);
-    let added = phases.filter(|phase| phase.computed || phase.name == RESPONSE);
+    let added = phases.filter(|phase| phase.computed || phase.kind == PhaseKind::Response);
     Vec::from_iter(added.map(|phase| {
         let cause = if phase.computed { "computed, not simulated" } else { "serving damaged data" };
         Phase {
@@ -159,7 +158,8 @@ impl RecoveryModel {
             let (service, Some(estimate)) = (&mut record.services[index], own) else { continue };
             service.phases.extend(computed_phases(Some(&estimate)));
             if let Some(rpo) = service.measure.loss.as_mut().and_then(|loss| loss.rpo.as_mut()) {
-                *rpo += total(estimate.rpo_phases.iter().filter(|one| one.name == REPLICATION_LAG));
+                let phases = estimate.rpo_phases.iter();
+                *rpo += total(phases.filter(|phase| phase.kind == PhaseKind::ReplicationLag));
             }
             // A backlog that only grows is lost at any moment of the copy cycle.
             if estimate.rpo == Figure::UNBOUNDED

@@ -1,34 +1,143 @@
-//! Classifies phases by where their durations come from.
+//! What each phase of an RTO or RPO is, and where its duration comes from.
 
-use hadr_scenario::vocabulary::REPAIR;
+use hadr_core::engine::time::SimDuration;
+use hadr_measure::evidence::TracedPhase;
+use hadr_runner::Record;
+use hadr_scenario::vocabulary::START_UP;
+use serde::Serialize;
 
-use super::figure::total;
-use super::forced_start::FORCED_START;
-use super::restore::RESPONSE;
-use super::rpo::{BACKUP_INTERVAL, COPY_INTERVAL, REPLICATION_LAG, SKIPPED_RECORDS};
-use super::rto::{COPY_BACK, HOST_REPLACEMENT, MANUAL_RESTART, RACK_REPLACEMENT, RELOAD, RESTORE};
-use super::{Estimate, LabelledPhase, OPERATOR_PHASES, SIMULATED};
+use super::{Estimate, Seconds};
 
-/// The phases that follow from volumes, bandwidths and intervals.
-const CALCULATED: [&str; 7] =
-    [BACKUP_INTERVAL, COPY_BACK, COPY_INTERVAL, RELOAD, REPLICATION_LAG, RESTORE, SKIPPED_RECORDS];
+/// Where the duration of a phase comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Basis {
+    Simulated,
+    /// From volumes, bandwidths and intervals.
+    Computed,
+    /// Operators' times, lead times and the length of a fault.
+    Assumed,
+}
 
-/// The runbook's last step has a phase of its own.
-fn is_site_failover(phase: &LabelledPhase) -> bool {
-    OPERATOR_PHASES.contains(&&*phase.name) || phase.name == "client restart"
+/// docs/reference/recovery-arithmetic.md says when each phase occurs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PhaseKind {
+    /// A phase of the run's critical path.
+    Traced(TracedPhase),
+    /// Time in the run that is not broken down.
+    Simulated,
+    StartUp,
+    OtherInterruptions,
+    /// The time from damage, or from its detection, until the servers are stopped.
+    Response,
+    FaultDuration,
+    ManualRestart,
+    HostReplacement,
+    RackReplacement,
+    SiteRebuild,
+    CheckpointRestore,
+    Provisioning,
+    ForcedStart,
+    Restore,
+    CopyBack,
+    Reload,
+    CopyInterval,
+    BackupInterval,
+    ReplicationLag,
+    SkippedRecords,
+}
+
+/// A part of an RTO or RPO.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct LabelledPhase {
+    pub name: String,
+    pub s: Seconds,
+    /// Whether it comes from arithmetic on assumptions rather than from the simulation.
+    pub computed: bool,
+    pub(crate) basis: Basis,
+    #[serde(skip)]
+    pub(crate) kind: PhaseKind,
+}
+
+impl PhaseKind {
+    pub(super) fn lasting(self, duration: SimDuration) -> LabelledPhase {
+        use Basis::{Assumed, Computed, Simulated};
+        use TracedPhase::{ClientRestart, ClientWait, Decision, FaultWait, Idle, OnCall};
+        use TracedPhase::{Protocol, Runbook};
+
+        // An assumed wait can pass within the run, so `computed` does not follow from the basis.
+        let in_run = |name, basis| (name, basis, false);
+        let added = |name, basis| (name, basis, true);
+        let (name, basis, computed) = match self {
+            // The run names its own phases.
+            Self::Traced(Protocol | ClientWait | Idle) => in_run("", Simulated),
+            Self::Traced(FaultWait | OnCall | Decision | Runbook | ClientRestart) => {
+                in_run("", Assumed)
+            }
+            Self::Simulated => in_run("simulated", Simulated),
+            Self::StartUp => in_run(START_UP, Simulated),
+            Self::OtherInterruptions => in_run(Record::OTHER_INTERRUPTIONS, Simulated),
+            Self::Response => in_run("response", Assumed),
+            Self::FaultDuration => added("fault-duration", Assumed),
+            Self::ManualRestart => added("manual-restart", Assumed),
+            Self::HostReplacement => added("host-replacement", Assumed),
+            Self::RackReplacement => added("rack-replacement", Assumed),
+            Self::SiteRebuild => added("site-rebuild", Assumed),
+            Self::CheckpointRestore => added("checkpoint-restore", Assumed),
+            Self::Provisioning => added("provisioning", Assumed),
+            Self::ForcedStart => added("forced-start", Assumed),
+            Self::Restore => added("restore", Computed),
+            Self::CopyBack => added("copy-back", Computed),
+            Self::Reload => added("reload", Computed),
+            Self::CopyInterval => added("copy-interval", Computed),
+            Self::BackupInterval => added("backup-interval", Computed),
+            Self::ReplicationLag => added("replication-lag", Computed),
+            Self::SkippedRecords => added("skipped-records", Computed),
+        };
+        LabelledPhase { name: name.to_owned(), s: Seconds(duration), computed, basis, kind: self }
+    }
+
+    /// Whether the phase depends on how fast operators work. The restart of the applications does
+    /// not, because the runbook states its duration.
+    pub(crate) const fn is_operator_work(self) -> bool {
+        use TracedPhase::{Decision, OnCall, Runbook};
+        matches!(self, Self::Traced(OnCall | Decision | Runbook))
+    }
+
+    const fn is_site_failover(self) -> bool {
+        self.is_operator_work() || matches!(self, Self::Traced(TracedPhase::ClientRestart))
+    }
+}
+
+impl LabelledPhase {
+    pub(super) fn traced(name: &str, kind: TracedPhase, duration: SimDuration) -> LabelledPhase {
+        LabelledPhase { name: name.to_owned(), ..PhaseKind::Traced(kind).lasting(duration) }
+    }
+}
+
+pub(super) fn total<'a>(phases: impl IntoIterator<Item = &'a LabelledPhase>) -> SimDuration {
+    phases.into_iter().fold(SimDuration::ZERO, |sum, phase| sum.saturating_add(phase.s.0))
+}
+
+pub const fn basis_of(phase: &LabelledPhase) -> Basis {
+    phase.basis
 }
 
 /// Whether the duration is an input: a lead time, the length of a fault, or operators' time.
 pub fn is_assumed(phase: &LabelledPhase) -> bool {
-    match phase.computed {
-        true => !CALCULATED.contains(&&*phase.name),
-        false => is_site_failover(phase) || [RESPONSE, REPAIR].contains(&&*phase.name),
-    }
+    phase.basis == Basis::Assumed
 }
 
 /// Whether an operator repairs a service that does not recover by itself.
-pub(crate) fn is_repair(phase: &LabelledPhase) -> bool {
-    [FORCED_START, HOST_REPLACEMENT, MANUAL_RESTART, RACK_REPLACEMENT].contains(&&*phase.name)
+pub const fn is_repair(phase: &LabelledPhase) -> bool {
+    use PhaseKind::{ForcedStart, HostReplacement, ManualRestart, RackReplacement};
+    matches!(phase.kind, ForcedStart | HostReplacement | ManualRestart | RackReplacement)
+}
+
+/// Whether data is transferred from a backup or a mirror.
+pub fn is_restore(phase: &LabelledPhase) -> bool {
+    phase.kind == PhaseKind::Restore
 }
 
 /// The RTO phases of `own`, with the operators' time that `peers` in the same run show.
@@ -36,22 +145,22 @@ pub(crate) fn is_repair(phase: &LabelledPhase) -> bool {
 /// A client that retries on a timer waits for the same operators, but its critical path names only
 /// that timer. Their assumed time would then count as simulated.
 pub(crate) fn with_operator_phases(own: &Estimate, peers: &[Estimate]) -> Vec<LabelledPhase> {
-    let operators = |estimate: &Estimate| {
-        let phases = estimate.rto_phases.iter().filter(|it| is_site_failover(it));
-        Vec::from_iter(phases.cloned())
-    };
-    let (computed, simulated): (Vec<_>, Vec<_>) =
-        own.rto_phases.iter().cloned().partition(|it| it.computed);
-    let fitting = peers.iter().map(operators).filter(|phases| total(phases) <= total(&simulated));
-    match fitting.max_by_key(|phases| total(phases)) {
-        Some(phases)
-            if operators(own).is_empty()
-                && !phases.is_empty()
-                && !simulated.iter().any(is_assumed) =>
-        {
-            let rest = total(&simulated).saturating_sub(total(&phases));
-            [phases, vec![LabelledPhase::simulated(SIMULATED, rest)], computed].concat()
-        }
-        Some(_) | None => own.rto_phases.clone(),
+    let (added, in_run): (Vec<_>, Vec<_>) =
+        own.rto_phases.iter().cloned().partition(|phase| phase.computed);
+    if in_run.iter().any(is_assumed) {
+        return own.rto_phases.clone();
     }
+
+    let operators = peers.iter().map(|peer| {
+        let steps = peer.rto_phases.iter().filter(|phase| phase.kind.is_site_failover());
+        Vec::from_iter(steps.filter(|phase| is_assumed(phase)).cloned())
+    });
+    // A service that was back sooner cannot have waited for these steps.
+    let fitting = operators.filter(|steps| !steps.is_empty() && total(steps) <= total(&in_run));
+    let Some(steps) = fitting.max_by_key(|steps| total(steps)) else {
+        return own.rto_phases.clone();
+    };
+
+    let rest = PhaseKind::Simulated.lasting(total(&in_run).saturating_sub(total(&steps)));
+    [steps, vec![rest], added].concat()
 }

@@ -1,9 +1,11 @@
-//! An RTO or RPO as reports show it, and its phases.
+//! An RTO or RPO as reports show it.
 
 use std::cmp::Ordering;
 
 use hadr_core::engine::time::SimDuration;
 use serde::{Serialize, Serializer};
+
+use super::basis::{LabelledPhase, total};
 
 /// A computed duration beyond this is reported as unbounded.
 pub(super) const COMPUTED_MAX: SimDuration = crate::year::YEAR.times(10);
@@ -76,30 +78,6 @@ impl PartialOrd for Figure {
     fn partial_cmp(&self, other: &Figure) -> Option<Ordering> {
         Some(self.cmp(other))
     }
-}
-
-/// A part of an RTO or RPO.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct LabelledPhase {
-    pub name: String,
-    pub s: Seconds,
-    /// Whether it comes from arithmetic on assumptions rather than from the simulation.
-    pub computed: bool,
-}
-
-impl LabelledPhase {
-    pub(super) fn computed(name: &str, duration: SimDuration) -> LabelledPhase {
-        LabelledPhase { name: name.to_owned(), s: Seconds(duration), computed: true }
-    }
-
-    pub(super) fn simulated(name: &str, duration: SimDuration) -> LabelledPhase {
-        LabelledPhase { computed: false, ..LabelledPhase::computed(name, duration) }
-    }
-}
-
-pub(super) fn total<'a>(phases: impl IntoIterator<Item = &'a LabelledPhase>) -> SimDuration {
-    phases.into_iter().fold(SimDuration::ZERO, |sum, phase| sum.saturating_add(phase.s.0))
 }
 
 /// Drops the empty phases and adds up the others.

@@ -8,9 +8,6 @@ use hadr_runner::Record;
 use hadr_runner::internal::evidence_mut;
 use hadr_scenario::Scenario;
 
-/// The phase of the RTO and of the RPO. It is not part of the run that was asked for.
-pub(super) const FORCED_START: &str = "forced-start";
-
 /// The systems that can be forced to start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct ForcedStart {

@@ -28,9 +28,10 @@ use std::sync::Arc;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
+use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::evidence;
+use hadr_runner::internal::{evidence, phase_kind};
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -38,20 +39,17 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
 use serde::Serialize;
 
+pub use self::basis::LabelledPhase;
 use self::copies::Copies;
 use self::failure::Failure;
 pub use self::failure::FailureClass;
 pub(crate) use self::failure::detection_delay;
-pub use self::figure::{Figure, FigureKind, LabelledPhase, Seconds};
+pub use self::figure::{Figure, FigureKind, Seconds};
 pub(crate) use self::horizon::Verification;
 pub(crate) use self::stores::is_dataless_node;
 use self::stores::{Finder, Store};
 use self::trials::Trials;
 use crate::volumes::Volumes;
-
-const SIMULATED: &str = "simulated";
-/// The simulated phases in which operators work.
-pub(crate) const OPERATOR_PHASES: [&str; 3] = ["on call", "decision", "runbook"];
 
 /// The recovery arithmetic of one design under one disaster.
 #[derive(Clone, Debug)]
@@ -119,7 +117,7 @@ pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
     let first = |name| record.moments.iter().find(|event| event.name == name).map(|event| event.at);
     // A design without a [runbook] records only its decision, which may still be cancelled.
     let has_moved = record.services.iter().any(|service| {
-        service.phases.iter().any(|phase| phase.name == "runbook")
+        service.phases.iter().any(|phase| phase_kind(record, phase) == TracedPhase::Runbook)
             || service.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
     });
     first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved))

@@ -8,20 +8,18 @@ use hadr_core::mutation;
 use hadr_runner::record::{Record, ServiceRecord};
 use hadr_scenario::internal::DataDamage;
 
+use super::basis::{PhaseKind, total};
 use super::copies::{ALL_PPM, Survival, failover_target};
 use super::doubts::is_staggered;
 use super::failure::cuts_off;
-use super::figure::{summed, total};
+use super::figure::summed;
 use super::restore_points::RestorePoint;
-use super::rto::{Phases, RELOAD};
+use super::rto::Phases;
 use super::stores::{Cluster, Store};
 use super::{
     Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, elapsed, first_fault_at, healed_at,
     switched_at, worst_outage,
 };
-
-/// The time from the damage, or from its detection, until the servers are stopped.
-pub(super) const RESPONSE: &str = "response";
 
 const LOST_REALM: &str = "no usable backup holds the KDC's principals, so no server can log in";
 
@@ -184,7 +182,7 @@ impl RecoveryModel {
             return (Err(reason.clone()), Err(reason));
         }
 
-        let reload = LabelledPhase::computed(RELOAD, self.volumes.restore());
+        let reload = PhaseKind::Reload.lasting(self.volumes.restore());
         let rto = match copies.is_bulk {
             true => self.after_damage(record, service, reload),
             false => Err(format!("{name} has lost data that takes an unknown time to recreate")),
@@ -299,7 +297,7 @@ impl RecoveryModel {
             None => (restarted_at, vec![self.manual_restart()]),
         };
 
-        phases.insert(0, LabelledPhase::simulated(RESPONSE, elapsed(damaged_at, until)));
+        phases.insert(0, PhaseKind::Response.lasting(elapsed(damaged_at, until)));
         phases.push(fill);
         Ok(phases)
     }

@@ -4,9 +4,8 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 use hadr_scenario::internal::DataDamage;
 
+use super::basis::PhaseKind;
 use super::figure::summed;
-use super::rpo::{BACKUP_INTERVAL, COPY_INTERVAL, REPLICATION_LAG};
-use super::rto::{COPY_BACK, RESTORE};
 use super::stores::{Cluster, Store};
 use super::{Figure, LabelledPhase, RecoveryModel};
 use crate::volumes::times;
@@ -40,7 +39,7 @@ impl RecoveryModel {
         let backups = self.usable_backups(store, standby.is_some()).map(|index| {
             let (rpo, rpo_phases) = self.backup_rpo(index);
             let queue = self.restored_before(index, site, standby.is_some());
-            let fill = LabelledPhase::computed(RESTORE, self.volumes.restore_backups(&queue, site));
+            let fill = PhaseKind::Restore.lasting(self.volumes.restore_backups(&queue, site));
             RestorePoint { rpo, rpo_phases, fill, backup: Some(index) }
         });
         backups
@@ -107,8 +106,8 @@ impl RecoveryModel {
         // A backup that was running when corruption began is complete by the time it is noticed.
         let lag = lag.saturating_sub(self.failure.detection_delay.unwrap_or_default());
         summed(vec![
-            LabelledPhase::computed(BACKUP_INTERVAL, interval),
-            LabelledPhase::computed(REPLICATION_LAG, lag),
+            PhaseKind::BackupInterval.lasting(interval),
+            PhaseKind::ReplicationLag.lasting(lag),
         ])
     }
 
@@ -134,13 +133,13 @@ impl RecoveryModel {
             let (rpo, rpo_phases) = match self.volumes.lag(interval) {
                 None if !is_home => (Figure::UNBOUNDED, Vec::new()),
                 lag => summed(vec![
-                    LabelledPhase::computed(COPY_INTERVAL, age),
-                    LabelledPhase::computed(REPLICATION_LAG, lag.unwrap_or_default()),
+                    PhaseKind::CopyInterval.lasting(age),
+                    PhaseKind::ReplicationLag.lasting(lag.unwrap_or_default()),
                 ]),
             };
             let fill = match is_home {
-                true => LabelledPhase::computed(COPY_BACK, self.volumes.copy_in_cluster()),
-                false => LabelledPhase::computed(RESTORE, self.volumes.restore_from_mirror()),
+                true => PhaseKind::CopyBack.lasting(self.volumes.copy_in_cluster()),
+                false => PhaseKind::Restore.lasting(self.volumes.restore_from_mirror()),
             };
             RestorePoint { rpo, rpo_phases, fill, backup: None }
         }))

@@ -4,18 +4,14 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, ServiceRecord};
 
+use super::basis::PhaseKind;
 use super::copies::Survival;
 use super::doubts::is_staggered;
 use super::figure::summed;
-use super::forced_start::FORCED_START;
 use super::stores::{Schedule, Store};
-use super::{FailureClass, Figure, LabelledPhase, RecoveryModel, SIMULATED, switched_at};
+use super::{FailureClass, Figure, LabelledPhase, RecoveryModel, switched_at};
 use crate::volumes::times;
 
-pub(super) const COPY_INTERVAL: &str = "copy-interval";
-pub(super) const BACKUP_INTERVAL: &str = "backup-interval";
-pub(super) const SKIPPED_RECORDS: &str = "skipped-records";
-pub(super) const REPLICATION_LAG: &str = "replication-lag";
 /// A simulated job copies its few files within this time, which the computed lag replaces.
 const SIMULATED_TRANSFER: SimDuration = SimDuration::from_secs(60);
 
@@ -49,7 +45,7 @@ impl RecoveryModel {
                 return (Figure::UNKNOWN, Vec::new());
             }
             None if let Some(span) = skipped_span(record, service) => {
-                return summed(vec![LabelledPhase::computed(SKIPPED_RECORDS, span)]);
+                return summed(vec![PhaseKind::SkippedRecords.lasting(span)]);
             }
             None if self.has_unmeasured_writes(record, service) => {
                 return (Figure::UNKNOWN, Vec::new());
@@ -106,10 +102,8 @@ impl RecoveryModel {
             }
             Some(schedule) => self.at_worst(simulated, schedule, is_remote && copies.is_bulk),
             None if loss.rpo.is_none() || loss.rpo_at_least => (Figure::UNKNOWN, Vec::new()),
-            None if forced.is_some() => {
-                summed(vec![LabelledPhase::computed(FORCED_START, simulated)])
-            }
-            None => summed(vec![LabelledPhase::simulated(SIMULATED, simulated)]),
+            None if forced.is_some() => summed(vec![PhaseKind::ForcedStart.lasting(simulated)]),
+            None => summed(vec![PhaseKind::Simulated.lasting(simulated)]),
         }
     }
 
@@ -146,10 +140,11 @@ impl RecoveryModel {
         let factor = if schedule.interval.is_zero() { 1.0 } else { self.interval_factor };
         let [simulated, interval] = [simulated, schedule.interval].map(|it| times(it, factor));
         let age = interval.saturating_add(schedule.start_up);
-        let rest = if interval.is_zero() { REPLICATION_LAG } else { COPY_INTERVAL };
+        let rest =
+            if interval.is_zero() { PhaseKind::ReplicationLag } else { PhaseKind::CopyInterval };
         let mut phases = vec![
-            LabelledPhase::simulated(SIMULATED, simulated),
-            LabelledPhase::computed(rest, age.saturating_sub(simulated)),
+            PhaseKind::Simulated.lasting(simulated),
+            rest.lasting(age.saturating_sub(simulated)),
         ];
 
         if crosses_link {
@@ -157,7 +152,7 @@ impl RecoveryModel {
                 return (Figure::UNBOUNDED, Vec::new());
             };
             let transfer = simulated.saturating_sub(age).min(SIMULATED_TRANSFER);
-            phases.push(LabelledPhase::computed(REPLICATION_LAG, lag.saturating_sub(transfer)));
+            phases.push(PhaseKind::ReplicationLag.lasting(lag.saturating_sub(transfer)));
         }
         summed(phases)
     }

@@ -2,28 +2,21 @@
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::repair::Trial;
-use hadr_runner::internal::evidence;
+use hadr_runner::internal::{evidence, phase_kind};
 use hadr_runner::record::{Record, ServiceRecord};
 
+use super::basis::{PhaseKind, total};
 use super::copies::{ALL_PPM, FILE_READ, Survival};
-use super::figure::{summed, total};
-use super::forced_start::FORCED_START;
+use super::figure::summed;
 use super::{
-    FailureClass, Figure, FigureKind, LabelledPhase, OPERATOR_PHASES, RecoveryModel, SIMULATED,
-    Seconds, elapsed, first_fault_at, healed_at, is_at_service_level, is_unrecovered,
-    other_interruptions, resolution, switched_at, worst_outage,
+    FailureClass, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, elapsed,
+    first_fault_at, healed_at, is_at_service_level, is_unrecovered, other_interruptions,
+    resolution, switched_at, worst_outage,
 };
 use crate::volumes::times;
 
 /// The part of an assumed repair time that is allowed for the service to start.
 const START_UP: SimDuration = SimDuration::from_secs(5 * 60);
-const FAULT_DURATION: &str = "fault-duration";
-pub(super) const MANUAL_RESTART: &str = "manual-restart";
-pub(super) const HOST_REPLACEMENT: &str = "host-replacement";
-pub(super) const RACK_REPLACEMENT: &str = "rack-replacement";
-pub(super) const COPY_BACK: &str = "copy-back";
-pub(super) const RELOAD: &str = "reload";
-pub(super) const RESTORE: &str = "restore";
 
 pub(super) type Phases = Vec<LabelledPhase>;
 
@@ -47,11 +40,7 @@ impl RecoveryModel {
         // An empty cluster may serve every request, but the service is not back without its data.
         if let Survival::Destroyed { ppm } = survival {
             let reload = self.volumes.restore().scaled(ppm, ALL_PPM);
-            return Ok(summed(self.rebuild(
-                record,
-                onset,
-                LabelledPhase::computed(RELOAD, reload),
-            )));
+            return Ok(summed(self.rebuild(record, onset, PhaseKind::Reload.lasting(reload))));
         }
         if let Some(standby) = switched.and(self.copies_of(service).empty_standby.as_ref()) {
             let name = &service.name;
@@ -60,7 +49,7 @@ impl RecoveryModel {
             ));
         }
         let restore = || {
-            let restore = LabelledPhase::computed(RESTORE, self.volumes.restore_from_mirror());
+            let restore = PhaseKind::Restore.lasting(self.volumes.restore_from_mirror());
             self.rebuild(record, onset, restore)
         };
 
@@ -101,10 +90,10 @@ impl RecoveryModel {
 
             let mut phases = self.repair(record, service, onset, trial.replaces_hardware);
             phases.push(match trial.is_forced {
-                true => LabelledPhase::computed(FORCED_START, start_up),
-                false => LabelledPhase::simulated("start-up", start_up),
+                true => PhaseKind::ForcedStart.lasting(start_up),
+                false => PhaseKind::StartUp.lasting(start_up),
             });
-            phases.push(LabelledPhase::simulated(Record::OTHER_INTERRUPTIONS, others));
+            phases.push(PhaseKind::OtherInterruptions.lasting(others));
             return Some(phases);
         }
 
@@ -112,8 +101,8 @@ impl RecoveryModel {
         let level = evidence(record).services.get(&service.name);
         let unnoticed = level.and_then(|level| level.unnoticed_outage());
         let longer = unnoticed.map(|it| it.span().saturating_sub(service.measure.rto.span()));
-        let mut phases = self.simulated_phases(service);
-        phases.extend(longer.map(|span| LabelledPhase::simulated(SIMULATED, span)));
+        let mut phases = self.simulated_phases(record, service);
+        phases.extend(longer.map(|span| PhaseKind::Simulated.lasting(span)));
         Some(phases)
     }
 
@@ -147,19 +136,22 @@ impl RecoveryModel {
         self.failure.deletion.is_some() && name.starts_with("hdfs-") && has_noticed
     }
 
-    fn simulated_phases(&self, service: &ServiceRecord) -> Phases {
+    fn simulated_phases(&self, record: &Record, service: &ServiceRecord) -> Phases {
         let (mut phases, rto) = (Phases::new(), service.measure.rto.span());
         for phase in &service.phases {
             match phases.iter_mut().find(|known| known.name == phase.name) {
                 Some(known) => known.s.0 += phase.span,
-                None => phases.push(LabelledPhase::simulated(&phase.name, phase.span)),
+                None => {
+                    let kind = phase_kind(record, phase);
+                    phases.push(LabelledPhase::traced(&phase.name, kind, phase.span));
+                }
             }
         }
         if total(&phases) != rto {
-            phases = vec![LabelledPhase::simulated(SIMULATED, rto)];
+            phases = vec![PhaseKind::Simulated.lasting(rto)];
         }
 
-        for phase in phases.iter_mut().filter(|one| OPERATOR_PHASES.contains(&&*one.name)) {
+        for phase in phases.iter_mut().filter(|phase| phase.kind.is_operator_work()) {
             phase.s.0 = times(phase.s.0, self.operator_factor);
         }
         phases
@@ -169,13 +161,14 @@ impl RecoveryModel {
     pub(crate) fn fails_over_too_soon(&self, record: &Record) -> bool {
         let start = |at| self.cold_start(record, at, SimDuration::ZERO, self.standby_restore());
         let phases = switched_at(record).map(start);
-        phases.is_some_and(|phases| phases.iter().any(|phase| phase.name == FAULT_DURATION))
+        phases
+            .is_some_and(|phases| phases.iter().any(|phase| phase.kind == PhaseKind::FaultDuration))
     }
 
     /// The restore of a cold standby whose copy jobs write to object storage.
     pub(super) fn standby_restore(&self) -> Option<LabelledPhase> {
         let standby = self.times.cold_standby.filter(|standby| standby.object_storage);
-        standby.map(|_| LabelledPhase::computed(RESTORE, self.volumes.restore()))
+        standby.map(|_| PhaseKind::Restore.lasting(self.volumes.restore()))
     }
 
     /// What a standby needs beyond the steps that have taken `so_far`: servers if it is cold, and
@@ -190,13 +183,13 @@ impl RecoveryModel {
         if self.times.cold_standby.is_none() {
             return Vec::from_iter(fill);
         }
-        let mut phases = vec![LabelledPhase::computed("provisioning", self.times.provision)];
+        let mut phases = vec![PhaseKind::Provisioning.lasting(self.times.provision)];
         phases.extend(fill);
 
         let returns = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
         let wait = returns.map(|at| elapsed(onset, at).saturating_sub(so_far));
         match wait.filter(|wait| *wait < total(&phases)) {
-            Some(wait) => vec![LabelledPhase::computed(FAULT_DURATION, wait)],
+            Some(wait) => vec![PhaseKind::FaultDuration.lasting(wait)],
             None => phases,
         }
     }
@@ -210,14 +203,14 @@ impl RecoveryModel {
         // DistCp keeps a snapshot in the source cluster, to find the next changes.
         let has_snapshot =
             copies.snapshot.is_some() || copies.remote.is_some() && self.failure.restores_files;
-        let (name, all) = match has_snapshot {
+        let (kind, all) = match has_snapshot {
             // Moving files out of the trash is a rename.
             _ if deletion.uses_trash(copies.has_trash) && !has_lost => return None,
-            _ if rpo == Figure::PERMANENT => (RELOAD, self.volumes.restore()),
-            true => (COPY_BACK, self.volumes.copy_in_cluster()),
-            false => (RESTORE, self.volumes.restore_from_mirror()),
+            _ if rpo == Figure::PERMANENT => (PhaseKind::Reload, self.volumes.restore()),
+            true => (PhaseKind::CopyBack, self.volumes.copy_in_cluster()),
+            false => (PhaseKind::Restore, self.volumes.restore_from_mirror()),
         };
-        Some(LabelledPhase::computed(name, times(all, self.volumes.deleted_share)))
+        Some(kind.lasting(times(all, self.volumes.deleted_share)))
     }
 
     /// Gets an empty cluster running, and fills it.
@@ -239,10 +232,10 @@ impl RecoveryModel {
         let mut phases =
             if replaces_hardware { vec![self.replacement()] } else { self.restart(record, onset) };
         if replaces_hardware && !self.failure.lost_with_site.is_empty() {
-            let restore = LabelledPhase::computed(RESTORE, self.volumes.restore());
+            let restore = PhaseKind::Restore.lasting(self.volumes.restore());
             phases.extend(self.copies_of(service).has_data().then_some(restore));
         } else if self.lost_namenode(record).is_some() && switched_at(record).is_none() {
-            phases.push(LabelledPhase::computed("checkpoint-restore", self.times.restore_namenode));
+            phases.push(PhaseKind::CheckpointRestore.lasting(self.times.restore_namenode));
         }
         phases
     }
@@ -251,23 +244,25 @@ impl RecoveryModel {
         let switched = switched_at(record).unwrap_or(onset).max(onset);
         let wait = elapsed(switched, healed_at(record).unwrap_or(onset));
         vec![
-            LabelledPhase::simulated(SIMULATED, elapsed(onset, switched)),
-            LabelledPhase::computed(FAULT_DURATION, wait),
+            PhaseKind::Simulated.lasting(elapsed(onset, switched)),
+            PhaseKind::FaultDuration.lasting(wait),
             self.manual_restart(),
         ]
     }
 
     pub(super) fn manual_restart(&self) -> LabelledPhase {
-        LabelledPhase::computed(MANUAL_RESTART, self.times.restart_process)
+        PhaseKind::ManualRestart.lasting(self.times.restart_process)
     }
 
     fn replacement(&self) -> LabelledPhase {
-        let (name, time) = match self.failure.broken {
-            None | Some(FailureClass::Host) => (HOST_REPLACEMENT, self.times.replace_host),
-            Some(FailureClass::Rack) => (RACK_REPLACEMENT, self.times.replace_rack),
-            Some(_) => ("site-rebuild", self.times.rebuild_site),
-        };
-        LabelledPhase::computed(name, time)
+        let times = &self.times;
+        match self.failure.broken {
+            None | Some(FailureClass::Host) => {
+                PhaseKind::HostReplacement.lasting(times.replace_host)
+            }
+            Some(FailureClass::Rack) => PhaseKind::RackReplacement.lasting(times.replace_rack),
+            Some(_) => PhaseKind::SiteRebuild.lasting(times.rebuild_site),
+        }
     }
 
     fn trial<'a>(&'a self, record: &'a Record, service: &ServiceRecord) -> Option<&'a Trial> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hadr_campaign::assessment::{
     Answer, Assessment, Change, Headline, Miss, Mitigation, Sensitivity,
 };
-use hadr_campaign::internal::Grade;
+use hadr_campaign::internal::{Grade, is_repair};
 use hadr_campaign::recovery::Figure;
 
 use super::decision::grouped;
@@ -162,7 +162,6 @@ fn trade_off(assessment: &Assessment, paint: Paint) -> String {
 }
 
 fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -> String {
-    const REPAIRS: [&str; 3] = ["manual-restart", "host-replacement", "rack-replacement"];
     let mut rows = Vec::new();
     for design in &assessment.designs {
         let mut add = |text| rows.push((design.architecture.as_str(), text));
@@ -173,11 +172,7 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
             add(format!("permanent data loss{}: {disasters}", chance.unwrap_or_default()));
         }
         let stuck = assessment.cells.iter().filter(|cell| {
-            cell.architecture == design.architecture
-                && cell
-                    .headline_phases
-                    .iter()
-                    .any(|phase| phase.computed && REPAIRS.contains(&&*phase.name))
+            cell.architecture == design.architecture && cell.headline_phases.iter().any(is_repair)
         });
         let stuck = Vec::from_iter(stuck.map(|cell| cell.disaster.as_str())).join(", ");
         if !stuck.is_empty() {

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_plan::Disaster;
 use hadr_plan::design::System;
-use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, Plan};
+use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, PhaseKind, Plan};
 
 use super::wording::{self, number};
 use super::{Report, scenarios};
@@ -186,7 +186,7 @@ impl<'a> Runbook<'a> {
         });
         Vec::from_iter(all.into_iter().filter_map(|(application, result)| {
             let site = text(&application.backups.get(source(application))?.site);
-            let phase = result.rto.phases.iter().find(|phase| phase.name == "restore")?;
+            let phase = result.rto.phases.iter().find(|phase| phase.kind == PhaseKind::Restore)?;
             let (name, tb) = (text(&application.name), number(application.data_tb));
             let action = format!(
                 "Restore {name} ({tb} TB) from the backups at {site}, and start its services"

@@ -1,6 +1,6 @@
 //! The scenario file of one application.
 
-use hadr_plan::outcome::{ApplicationPlan, Plan};
+use hadr_plan::outcome::{ApplicationPlan, PhaseKind, Plan};
 use hadr_scenario::serialize::text;
 
 use super::{Report, scenario_path, wording};
@@ -19,15 +19,15 @@ pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan
 
 /// The parts of the plan's figures that the file cannot show.
 fn omissions(application: &ApplicationPlan) -> Vec<String> {
-    const ADDED: [(&str, &str); 3] = [
-        ("restore-wait", "the RTO for shared or limited restore bandwidth"),
-        ("scale-up", "the RTO to scale up the standby"),
-        ("shared-link", "the RPO for the link's peak load"),
+    const ADDED: [(PhaseKind, &str); 3] = [
+        (PhaseKind::RestoreWait, "the RTO for shared or limited restore bandwidth"),
+        (PhaseKind::ScaleUp, "the RTO to scale up the standby"),
+        (PhaseKind::SharedLink, "the RPO for the link's peak load"),
     ];
-    let found = ADDED.into_iter().filter_map(|(name, what)| {
+    let found = ADDED.into_iter().filter_map(|(kind, what)| {
         let phases =
             application.results.iter().flat_map(|it| it.rto.phases.iter().chain(&it.rpo.phases));
-        let most = phases.filter(|phase| phase.name == name).map(|phase| phase.s).max()?;
+        let most = phases.filter(|phase| phase.kind == kind).map(|phase| phase.s).max()?;
         Some(format!("up to {} to {what}", time(most)))
     });
     found.collect()
