@@ -131,7 +131,7 @@ fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacit
     if count(members.len()) < nodes { sized.max(nodes) } else { sized }
 }
 
-fn has_automatic_failover(design: &Scenario) -> bool {
+pub(crate) fn has_automatic_failover(design: &Scenario) -> bool {
     design.topology.processes.iter().any(|process| match process.role.as_str() {
         "site-failover" => {
             let config = design.settings.config_of(process);

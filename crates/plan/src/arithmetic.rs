@@ -163,13 +163,11 @@ pub(crate) struct Route {
     pub(crate) scale_up: SimDuration,
     pub(crate) restore: Option<Restore>,
     pub(crate) source: Source,
-    /// Whether the users move to a running standby.
-    pub(crate) fails_over: bool,
 }
 
 impl Route {
     const fn taking(fixed: SimDuration, source: Source) -> Route {
-        Route { fixed, scale_up: SimDuration::ZERO, restore: None, source, fails_over: false }
+        Route { fixed, scale_up: SimDuration::ZERO, restore: None, source }
     }
 
     const fn restoring(self, queue: Queue, crosses_link: bool) -> Route {
@@ -268,11 +266,7 @@ impl Subject<'_> {
         };
         let has_files = self.application.systems.has(System::Hdfs);
         let source = if has_files { Source::CopyJobs } else { Source::Streams };
-        Route {
-            scale_up,
-            fails_over: true,
-            ..Route::taking(self.failover_time() + scale_up, source)
-        }
+        Route { scale_up, ..Route::taking(self.failover_time() + scale_up, source) }
     }
 
     fn after_loss(&self, rebuilt: Queue, cold: Queue) -> Option<Route> {

@@ -35,7 +35,6 @@ impl Estate {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Computed {
     pub(crate) disaster: Disaster,
-    pub(crate) fails_over: bool,
     pub(crate) rto: SimDuration,
     pub(crate) rpo: SimDuration,
     /// The rest is unknown to the application's scenario, and is added to its results.
@@ -225,14 +224,13 @@ impl<'a> Context<'a, '_> {
         let zero = SimDuration::ZERO;
         let nothing = Computed {
             disaster,
-            fails_over: false,
             rto: zero,
             rpo: zero,
             scale_up: zero,
             restore_wait: zero,
             link_lag: zero,
         };
-        let Some(Route { fixed, scale_up, restore, source, fails_over }) = route else {
+        let Some(Route { fixed, scale_up, restore, source }) = route else {
             return nothing;
         };
 
@@ -249,7 +247,6 @@ impl<'a> Context<'a, '_> {
         let own_load = part.subject.mean_link_use()[REMOTE] / link_gbit_s;
         Computed {
             disaster,
-            fails_over,
             rto: fixed.saturating_add(queued),
             rpo,
             scale_up,

@@ -1,12 +1,15 @@
 //! What each phase of an RTO or RPO is, and where its duration comes from.
 
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::TracedPhase;
 use hadr_runner::Record;
-use hadr_scenario::vocabulary::START_UP;
+use hadr_scenario::vocabulary::{REPAIR, START_UP};
 use serde::Serialize;
 
-use super::{Estimate, Seconds};
+use super::{Estimate, Seconds, elapsed};
+
+/// A shorter fault often ends by coincidence during a client's ordinary timeouts.
+const FAULT_WAIT_MIN: SimDuration = SimDuration::from_secs(180);
 
 /// Where the duration of a phase comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -140,6 +143,41 @@ pub fn is_restore(phase: &LabelledPhase) -> bool {
     phase.kind == PhaseKind::Restore
 }
 
+/// Separates the wait for a fault's end, or for a scheduled command, from the phases that hide it.
+///
+/// A client that retries on a timer has only that timer on its critical path. If the disaster ends
+/// a fault or runs a command in the second half of such a phase, the time until then is an input.
+/// `path` holds consecutive phases, the first of which begins at `onset`.
+pub(super) fn with_fault_waits(
+    path: Vec<LabelledPhase>,
+    onset: SimTime,
+    record: &Record,
+) -> Vec<LabelledPhase> {
+    use TracedPhase::{ClientWait, FaultWait, Idle};
+    let scheduled = record.faults.iter().filter_map(|fault| match fault.kind == "admin" {
+        true => fault.at,
+        false => fault.until,
+    });
+
+    let mut phases = Vec::new();
+    let mut start = onset;
+    for mut phase in path {
+        let length = phase.s.0;
+        let can_hide_wait =
+            matches!(phase.kind, PhaseKind::Traced(ClientWait | Idle) | PhaseKind::Simulated);
+        let second_half = FAULT_WAIT_MIN.max(length.scaled(1, 2))..=length;
+        let waits = scheduled.clone().map(|at| elapsed(start, at));
+        let wait = waits.filter(|wait| can_hide_wait && second_half.contains(wait)).min();
+        if let Some(wait) = wait {
+            phases.push(LabelledPhase::traced(REPAIR, FaultWait, wait));
+            phase.s.0 = length - wait;
+        }
+        phases.push(phase);
+        start = start + length;
+    }
+    phases
+}
+
 /// The RTO phases of `own`, with the operators' time that `peers` in the same run show.
 ///
 /// A client that retries on a timer waits for the same operators, but its critical path names only
@@ -163,4 +201,36 @@ pub(crate) fn with_operator_phases(own: &Estimate, peers: &[Estimate]) -> Vec<La
 
     let rest = PhaseKind::Simulated.lasting(total(&in_run).saturating_sub(total(&steps)));
     [steps, vec![rest], added].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use hadr_runner::sample;
+
+    use super::*;
+
+    /// The phases of an outage that has one phase of 400 s, if the fault lasts `fault_s`.
+    fn split(kind: TracedPhase, fault_s: u64) -> Vec<(u64, Basis)> {
+        let mut record = sample::record();
+        let onset = record.faults[0].at.expect("the fault was injected");
+        record.faults[0].until = Some(onset + SimDuration::from_secs(fault_s));
+
+        let path = vec![LabelledPhase::traced("phase", kind, SimDuration::from_secs(400))];
+        let phases = with_fault_waits(path, onset, &record).into_iter();
+        phases.map(|phase| (phase.s.0.as_millis() / 1_000, phase.basis)).collect()
+    }
+
+    #[test]
+    fn retries_until_the_fault_ends_count_as_assumed() {
+        let phases = split(TracedPhase::ClientWait, 300);
+        assert_eq!(phases, [(300, Basis::Assumed), (100, Basis::Simulated)]);
+    }
+
+    #[test]
+    fn unrelated_end_of_a_fault_leaves_the_phase_simulated() {
+        let whole = [(400, Basis::Simulated)];
+        assert_eq!(split(TracedPhase::ClientWait, 190), whole, "the client waits on for long");
+        assert_eq!(split(TracedPhase::ClientWait, 500), whole, "the outage ends first");
+        assert_eq!(split(TracedPhase::Protocol, 300), whole, "the path shows another cause");
+    }
 }

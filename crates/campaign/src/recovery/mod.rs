@@ -69,6 +69,7 @@ pub struct RecoveryModel {
     pub(crate) is_cut_short: bool,
     /// Whether no time to full recovery is needed, so that no run is repeated for it.
     pub(crate) ignores_slow_requests: bool,
+    has_automatic_failover: bool,
     sole_namenodes: Vec<SoleNameNode>,
     /// Set in the model of a single run. The runs of a campaign carry their own.
     repairs: Option<Repairs>,
@@ -207,6 +208,7 @@ impl RecoveryModel {
             interval_factor: 1.0,
             is_cut_short: false,
             ignores_slow_requests: false,
+            has_automatic_failover: crate::cost::has_automatic_failover(design),
             sole_namenodes: sole_namenodes.collect(),
             repairs: None,
             warm_up: design.run.warm_up,

@@ -1,11 +1,12 @@
 //! Computes an RTO: the simulated phases, and the repairs and transfers whose preconditions hold.
 
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Trial;
 use hadr_runner::internal::{evidence, phase_kind};
 use hadr_runner::record::{Record, ServiceRecord};
 
-use super::basis::{PhaseKind, total};
+use super::basis::{Basis, PhaseKind, total, with_fault_waits};
 use super::copies::{ALL_PPM, FILE_READ, Survival};
 use super::figure::summed;
 use super::{
@@ -136,23 +137,39 @@ impl RecoveryModel {
         self.failure.deletion.is_some() && name.starts_with("hdfs-") && has_noticed
     }
 
+    /// The phases of the critical path, added up by name.
     fn simulated_phases(&self, record: &Record, service: &ServiceRecord) -> Phases {
-        let (mut phases, rto) = (Phases::new(), service.measure.rto.span());
-        for phase in &service.phases {
-            match phases.iter_mut().find(|known| known.name == phase.name) {
-                Some(known) => known.s.0 += phase.span,
-                None => {
-                    let kind = phase_kind(record, phase);
-                    phases.push(LabelledPhase::traced(&phase.name, kind, phase.span));
-                }
-            }
+        let rto = service.measure.rto.span();
+        let mut path = Vec::from_iter(service.phases.iter().map(|phase| {
+            LabelledPhase::traced(&phase.name, phase_kind(record, phase), phase.span)
+        }));
+        // The outage was too long to trace, or only part of it was recorded.
+        if total(&path) != rto {
+            path = vec![PhaseKind::Simulated.lasting(rto)];
         }
-        if total(&phases) != rto {
-            phases = vec![PhaseKind::Simulated.lasting(rto)];
+        // After a site failover, the clients did not wait for the fault to end.
+        if let Some(outage) = worst_outage(&service.measure)
+            && switched_at(record).is_none()
+        {
+            path = with_fault_waits(path, outage.onset, record);
         }
 
+        let mut phases = Phases::new();
+        for phase in path {
+            match phases.iter_mut().find(|known| known.name == phase.name) {
+                Some(known) => known.s.0 += phase.s.0,
+                None => phases.push(phase),
+            }
+        }
+
+        // Operators take over if the automatic failover fails, and then the path has their response.
+        let is_automatic = self.has_automatic_failover
+            && phases.iter().all(|phase| phase.kind != PhaseKind::Traced(TracedPhase::OnCall));
         for phase in phases.iter_mut().filter(|phase| phase.kind.is_operator_work()) {
             phase.s.0 = times(phase.s.0, self.operator_factor);
+            if is_automatic {
+                phase.basis = Basis::Simulated;
+            }
         }
         phases
     }
