@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::time::SimDuration;
 use hadr_measure::evidence::TracedPhase;
-use hadr_runner::internal::phase_kind;
+use hadr_runner::internal::{disaster_start, phase_kind};
 use hadr_runner::record::{Phase, Record, Rto, ServiceRecord};
 
 use crate::compare::counted_runs;
@@ -23,7 +23,7 @@ pub fn failover_time(record: &Record, service: &ServiceRecord) -> Option<SimDura
     let measure = &service.measure;
     let (from, to) = match measure.worst.and_then(|worst| measure.outages.get(worst)) {
         Some(outage) => (outage.onset, outage.to),
-        None => (first_fault_at(record)?, record.ended_at),
+        None => (disaster_start(record)?, record.ended_at),
     };
     let is_used = |resource: &str| {
         let mut resources = record.split_brain.iter();
@@ -37,16 +37,6 @@ pub fn failover_time(record: &Record, service: &ServiceRecord) -> Option<SimDura
         }
     }
     first.into_values().max().map(|at| at.since(from))
-}
-
-/// Commands may be setup, so the last one counts only if there is no other fault.
-fn first_fault_at(record: &Record) -> Option<SimTime> {
-    let times = |wanted: fn(&str) -> bool| {
-        let faults = record.faults.iter().filter(move |fault| wanted(&fault.kind));
-        faults.filter_map(|fault| fault.at)
-    };
-    let failure = times(|kind| !["admin", "supervise"].contains(&kind)).min();
-    failure.or_else(|| times(|kind| kind == "admin").max())
 }
 
 /// The failovers of one service in the runs of one cell.
@@ -115,6 +105,7 @@ fn client_wait<'a>(
 
 #[cfg(test)]
 mod tests {
+    use hadr_core::engine::time::SimTime;
     use hadr_runner::record::{FailoverRecord, Outage};
     use hadr_runner::sample;
 

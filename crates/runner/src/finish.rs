@@ -119,7 +119,7 @@ impl Session {
         self.report_unseen(unseen, &mut record);
         record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
         if has_failed
-            && !record.faults.iter().any(FaultRecord::is_disruptive)
+            && !record.faults.iter().any(FaultRecord::is_failure)
             && record.had_no_impact()
         {
             record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
@@ -163,7 +163,7 @@ impl Session {
         }
         let (faults, mut misfired) = self.fault_records(end, &mut gaps);
         // A fault near the horizon may cause an outage that has not started yet, so the run must
-        // not pass.
+        // not pass. A command is no failure, but it can cause an outage too.
         let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
         let is_late = |at| end < at + self.scenario.run.stability;
         if self.horizon() <= end
@@ -208,11 +208,10 @@ impl Session {
         }
         split_brain.sort_by(|one, other| one.resource.cmp(&other.resource));
         let mut services: Vec<ServiceRecord> = Vec::new();
-        let zero = SimTime::START + self.scenario.run.warm_up;
         let no_requests =
             |name| format!("{name} received no requests; increase its rate or run.horizon");
         gaps.extend(self.idle_services().map(|name| Gap::Unseen { what: no_requests(name) }));
-        let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
+        let first_fault = self.undisturbed_until(&faults);
         let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
         for (at, (service, mut measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
             let onset = measure
@@ -282,6 +281,12 @@ impl Session {
         evidence.jobs = self.jobs;
         evidence.named_events = self.timeline.named_events(end);
         record
+    }
+
+    /// The first injection of any kind after the warm-up. No fault explains an earlier outage.
+    pub(crate) fn undisturbed_until(&self, faults: &[FaultRecord]) -> Option<SimTime> {
+        let zero = SimTime::START + self.scenario.run.warm_up;
+        faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min()
     }
 
     /// Whether the first request came after the fault and later than the load's rate explains.

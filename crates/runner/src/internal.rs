@@ -1,5 +1,6 @@
 //! For the other crates of this workspace. `hadr` does not export it.
 
+use hadr_core::engine::time::SimTime;
 use hadr_core::history::EventName;
 use hadr_core::model::{Names, Registry};
 use hadr_measure::evidence::{Evidence, NamedEvent, TracedPhase};
@@ -10,7 +11,7 @@ pub use hadr_pipe::stop_programs;
 use crate::coverage::Coverage;
 use crate::destroyed::DestroyedData;
 pub use crate::hypothetical::HypotheticalSystems;
-use crate::record::{Phase, Record};
+use crate::record::{FaultRecord, Phase, Record};
 use crate::released_text;
 use crate::search::CheckedRun;
 pub use crate::server_state::mechanisms::Mechanism;
@@ -46,6 +47,21 @@ pub const fn evidence(record: &Record) -> &Evidence {
 
 pub const fn evidence_mut(record: &mut Record) -> &mut Evidence {
     record.evidence_mut()
+}
+
+/// The faults that break or overload something, as opposed to commands and supervisors.
+pub fn failures(record: &Record) -> impl Iterator<Item = &FaultRecord> + Clone {
+    record.faults.iter().filter(|fault| fault.is_failure())
+}
+
+/// The operator commands among the faults.
+pub fn commands(record: &Record) -> impl Iterator<Item = &FaultRecord> + Clone {
+    record.faults.iter().filter(|fault| fault.is_command())
+}
+
+/// The time of the first failure, or else of the last command.
+pub fn disaster_start(record: &Record) -> Option<SimTime> {
+    record.disaster_start()
 }
 
 /// What the service waited for in one of the record's phases.

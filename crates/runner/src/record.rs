@@ -3,6 +3,7 @@
 
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_faults::Kind;
 pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
 use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
@@ -76,8 +77,8 @@ impl Record {
         if self.evidence().faults_misfired.unwrap_or_else(by_message) {
             return true;
         }
-        let disruptive: Vec<_> = self.faults.iter().filter(|fault| fault.is_disruptive()).collect();
-        let planned = if disruptive.is_empty() { self.faults.iter().collect() } else { disruptive };
+        let failures: Vec<_> = self.faults.iter().filter(|fault| fault.is_failure()).collect();
+        let planned = if failures.is_empty() { self.faults.iter().collect() } else { failures };
         !planned.is_empty() && planned.iter().all(|fault| fault.at.is_none())
     }
 
@@ -103,6 +104,18 @@ impl Record {
         let first = self.timeline.iter().find(|line| line.weight == Weight::Fault);
         first.map(|line| line.at)
     }
+
+    /// When the disaster began, from which durations are measured. Setup commands come earlier, so
+    /// commands count only if there is no failure, and then the last one does.
+    ///
+    /// Unlike [`Self::first_fault_at`], which tells a reader where the timeline becomes eventful,
+    /// this skips a command that precedes the failure, and works on runs without a timeline.
+    pub(crate) fn disaster_start(&self) -> Option<SimTime> {
+        let times = |is_wanted: fn(&FaultRecord) -> bool| {
+            self.faults.iter().filter(move |fault| is_wanted(fault)).filter_map(|fault| fault.at)
+        };
+        times(FaultRecord::is_failure).min().or_else(|| times(FaultRecord::is_command).max())
+    }
 }
 
 /// The outcome of a planned fault.
@@ -119,8 +132,14 @@ pub struct FaultRecord {
 }
 
 impl FaultRecord {
-    pub(super) fn is_disruptive(&self) -> bool {
-        !["admin", "supervise"].contains(&self.kind.as_str())
+    /// Whether it breaks or overloads something. Operator commands and supervisors may be mere
+    /// setup.
+    pub(crate) fn is_failure(&self) -> bool {
+        !self.is_command() && self.kind != Kind::Supervise.name()
+    }
+
+    pub(crate) fn is_command(&self) -> bool {
+        self.kind == "admin"
     }
 }
 

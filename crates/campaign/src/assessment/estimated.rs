@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
+use hadr_runner::internal::{evidence, failures};
 
 use super::Samples;
 use super::impact::further_interruptions;
@@ -126,7 +126,7 @@ impl<'a> Estimated<'a> {
     /// Whether the service with `rto` recovered only once the last fault had ended, and then soon.
     pub(super) fn lasts_whole_fault(&self, rto: Figure) -> bool {
         let Some((run, estimate)) = self.with_rto(rto) else { return false };
-        let faults = run.record.faults.iter().filter(|fault| fault.kind != "admin");
+        let faults = failures(run.record);
         let lengths = faults.filter_map(|fault| Some(fault.until?.max(fault.at?).since(fault.at?)));
         let rto = rto.s.filter(|_| !estimate.rto_phases.is_empty());
         let is_just_after =

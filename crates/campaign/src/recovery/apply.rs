@@ -16,7 +16,7 @@ use super::basis::{PhaseKind, total};
 use super::computed_loss::leave_unrecovered;
 use super::figure::COMPUTED_MAX;
 use super::{
-    Estimate, Figure, FigureKind, RecoveryModel, elapsed, first_fault_at, is_unrecovered,
+    Estimate, Figure, FigureKind, RecoveryModel, disaster_at, elapsed, is_unrecovered,
     other_interruptions, switched_at,
 };
 use crate::downtime::any_service_down;
@@ -39,7 +39,7 @@ fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> Servic
     let worst = *measure.worst.get_or_insert(measure.outages.len());
     if worst == measure.outages.len() {
         let (at, (ended_by, failed_by, slowest_by, first_good)) =
-            (first_fault_at(record), Default::default());
+            (disaster_at(record), Default::default());
         let (onset, from, to) = (at, at, at);
         measure.outages.push(Outage {
             onset,
@@ -97,7 +97,7 @@ fn set_downtime(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
 
 /// Gives the service at `index` the RTO `own`, and `at_level` at the service level.
 fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
-    let (service, fault_at) = (&record.services[index], first_fault_at(record));
+    let (service, fault_at) = (&record.services[index], disaster_at(record));
     let (name, measure) = (service.name.clone(), measure_with(record, service, own));
     record.services[index].measure = measure;
     if let Some((level, rto)) = evidence_mut(record).services.get_mut(&name).zip(as_rto(at_level)) {

@@ -3,6 +3,7 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::TracedPhase;
 use hadr_runner::Record;
+use hadr_runner::internal::{commands, failures};
 use hadr_scenario::vocabulary::{REPAIR, START_UP};
 use serde::Serialize;
 
@@ -154,10 +155,8 @@ pub(super) fn with_fault_waits(
     record: &Record,
 ) -> Vec<LabelledPhase> {
     use TracedPhase::{ClientWait, FaultWait, Idle};
-    let scheduled = record.faults.iter().filter_map(|fault| match fault.kind == "admin" {
-        true => fault.at,
-        false => fault.until,
-    });
+    let ends = failures(record).filter_map(|fault| fault.until);
+    let scheduled = ends.chain(commands(record).filter_map(|command| command.at));
 
     let mut phases = Vec::new();
     let mut start = onset;

@@ -4,7 +4,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::internal::evidence_mut;
 use hadr_runner::record::{Gap, Record, Rto, Violation};
 
-use super::{Estimate, Figure, RecoveryModel, first_fault_at};
+use super::{Estimate, Figure, RecoveryModel, disaster_at};
 
 const WRITES_SURVIVE: &str = "audit/acked-writes-survive";
 
@@ -12,7 +12,7 @@ impl RecoveryModel {
     /// Gives the service at `index` the RPO of its [restore](Self::restored_estimate).
     pub(super) fn set_computed_loss(&self, record: &mut Record, index: usize, found: &Estimate) {
         let is_damaged = self.is_damaged(record, &record.services[index]);
-        let before = first_fault_at(record).since_start();
+        let before = disaster_at(record).since_start();
         let (length, measure) =
             (record.ended_at.since_start(), &mut record.services[index].measure);
         if let Some(loss) = &mut measure.loss {

@@ -1,6 +1,7 @@
 //! Finds the cases in which a copy may survive, but the run cannot show what it would restore.
 
 use hadr_core::engine::time::SimTime;
+use hadr_runner::internal::failures;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::copies::Survival;
@@ -73,7 +74,6 @@ impl RecoveryModel {
 
 /// Whether faults came at different times, so that an earlier one may have stopped the copying.
 pub(super) fn is_staggered(record: &Record) -> bool {
-    let failures = record.faults.iter().filter(|it| !["admin", "supervise"].contains(&&*it.kind));
-    let times = failures.filter_map(|fault| fault.at);
+    let times = failures(record).filter_map(|fault| fault.at);
     times.clone().min() != times.max()
 }

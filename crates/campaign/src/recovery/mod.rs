@@ -31,7 +31,7 @@ use hadr_faults::Fault;
 use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::{evidence, phase_kind};
+use hadr_runner::internal::{disaster_start, evidence, failures, phase_kind};
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -124,18 +124,15 @@ pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
     first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved))
 }
 
-/// When the last fault that ends did so.
+/// When the last failure that ends did so. The end of a surge brings no server or site back.
 fn healed_at(record: &Record) -> Option<SimTime> {
-    let failures = record.faults.iter().filter(|fault| !["admin", "surge"].contains(&&*fault.kind));
-    failures.filter_map(|fault| fault.until).max()
+    let breakdowns = failures(record).filter(|fault| fault.kind != "surge");
+    breakdowns.filter_map(|fault| fault.until).max()
 }
 
-/// When the disaster began. Setup commands come earlier, so commands count only if there is
-/// nothing else, and then the last does.
-fn first_fault_at(record: &Record) -> SimTime {
-    let failures = record.faults.iter().filter(|fault| fault.kind != "admin");
-    let command = || record.faults.iter().filter_map(|fault| fault.at).max();
-    failures.filter_map(|fault| fault.at).min().or_else(command).unwrap_or(record.ended_at)
+/// The start of the disaster, or the end of a run in which nothing was injected.
+fn disaster_at(record: &Record) -> SimTime {
+    disaster_start(record).unwrap_or(record.ended_at)
 }
 
 /// Whether the run ended in an outage. Servers can report one that no request has met.

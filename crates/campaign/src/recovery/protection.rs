@@ -4,7 +4,7 @@ use hadr_runner::Record;
 
 use super::stores::Store;
 use super::{
-    FailureClass, Figure, RecoveryModel, Seconds, elapsed, first_fault_at, healed_at, switched_at,
+    FailureClass, Figure, RecoveryModel, Seconds, disaster_at, elapsed, healed_at, switched_at,
 };
 
 impl RecoveryModel {
@@ -44,7 +44,7 @@ impl RecoveryModel {
 
         let absence = match healed_at(record).filter(|_| !failure.has_endless_partition) {
             _ if !failure.lost_with_site.is_empty() => self.times.rebuild_site,
-            Some(healed) => elapsed(first_fault_at(record), healed),
+            Some(healed) => elapsed(disaster_at(record), healed),
             None => return Some(Figure::UNKNOWN),
         };
         let transfer =

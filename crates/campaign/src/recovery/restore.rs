@@ -17,7 +17,7 @@ use super::restore_points::RestorePoint;
 use super::rto::Phases;
 use super::stores::{Cluster, Store};
 use super::{
-    Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, elapsed, first_fault_at, healed_at,
+    Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, disaster_at, elapsed, healed_at,
     switched_at, worst_outage,
 };
 
@@ -242,7 +242,7 @@ impl RecoveryModel {
         restore: &Restore,
     ) -> Result<Phases, String> {
         let outage = worst_outage(&service.measure);
-        let onset = outage.map_or_else(|| first_fault_at(record), |outage| outage.onset);
+        let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
         let mut fill = restore.fill();
         if !restore.is_into_standby {
             let mut stores = self.copies_of(service).stores.iter();

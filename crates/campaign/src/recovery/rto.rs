@@ -10,9 +10,9 @@ use super::basis::{Basis, PhaseKind, total, with_fault_waits};
 use super::copies::{ALL_PPM, FILE_READ, Survival};
 use super::figure::summed;
 use super::{
-    FailureClass, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, elapsed,
-    first_fault_at, healed_at, is_at_service_level, is_unrecovered, other_interruptions,
-    resolution, switched_at, worst_outage,
+    FailureClass, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, disaster_at, elapsed,
+    healed_at, is_at_service_level, is_unrecovered, other_interruptions, resolution, switched_at,
+    worst_outage,
 };
 use crate::volumes::times;
 
@@ -32,7 +32,7 @@ impl RecoveryModel {
     ) -> Result<(Figure, Phases), String> {
         let (measure, switched) = (&service.measure, switched_at(record));
         let outage = worst_outage(measure).filter(|_| !measure.rto.span().is_zero());
-        let onset = outage.map_or_else(|| first_fault_at(record), |outage| outage.onset);
+        let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
 
         if let Some(reason) = self.unknown_reload(service, survival, rpo) {
             return Err(reason);

@@ -68,9 +68,8 @@ impl Session {
 
     /// Completes the record's service levels, which hold what the requests showed.
     pub(crate) fn add_final_state(&self, state: &FinalState, record: &mut Record) {
-        let zero = SimTime::START + self.scenario.run.warm_up;
-        let faults = record.faults.iter().filter_map(|fault| fault.at);
-        let (first_fault, end) = (faults.filter(|at| zero <= *at).min(), record.ended_at);
+        let first_fault = self.undisturbed_until(&record.faults);
+        let end = record.ended_at;
 
         let evidence = record.evidence_mut();
         evidence.read_resources = Some(state.read_resources.clone());

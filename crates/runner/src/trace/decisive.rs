@@ -121,7 +121,7 @@ impl Session {
         }
         self.name_crash_points(record, &mut lines);
         let faults = record.faults.iter().zip(self.affected_lanes());
-        for (fault, lanes) in faults.filter(|(fault, _)| fault.is_disruptive()) {
+        for (fault, lanes) in faults.filter(|(fault, _)| fault.is_failure()) {
             let Some(at) = fault.at else { continue };
             let interrupted = lines.iter_mut().rfind(|(line, relevance)| {
                 relevance.is_none()
