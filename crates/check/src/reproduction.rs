@@ -562,6 +562,8 @@ fn zkfc_disconnected(record: &Record, threshold: SimDuration) -> (bool, String) 
     )
 }
 
+/// The released [`Symptom::Thrown`] names a Java class, and a model states that class only as the
+/// start of its exit reason, as the JVM prints it.
 fn thrown(record: &Record, exception: &str) -> (bool, String) {
     match record.exits.iter().find(|exit| exit.reason.starts_with(exception)) {
         Some(exit) => (true, format!("{} exits with {exception}", exit.process)),

@@ -42,8 +42,12 @@ pub struct Evidence {
     /// By consumer group.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub consumption: Vec<Consumption>,
-    #[serde(skip_serializing_if = "NamedEvents::is_empty")]
-    pub named_events: NamedEvents,
+    /// The events that models added to the timeline.
+    #[serde(skip_serializing_if = "TimelineData::is_empty")]
+    pub named_events: TimelineData<NamedEvent>,
+    /// Empty unless the run was traced.
+    #[serde(skip_serializing_if = "TimelineData::is_empty")]
+    pub request_errors: TimelineData<RequestError>,
 }
 
 /// What a service waited for in a phase of its critical path.
@@ -125,22 +129,37 @@ pub struct Consumption {
     pub skipped: Option<u64>,
 }
 
-/// The events that models added to the timeline, in time order.
-#[derive(Clone, Debug, Default, Eq, Serialize, Deserialize)]
-pub struct NamedEvents(pub Vec<NamedEvent>);
+/// The values from which some lines of the timeline were made, in time order.
+#[derive(Clone, Debug, Eq, Serialize, Deserialize)]
+pub struct TimelineData<T>(pub Vec<T>);
 
-impl NamedEvents {
+impl<T> TimelineData<T> {
     const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// Always equal. The events repeat the timeline, and a caller that clears the timeline of a record
+impl<T> Default for TimelineData<T> {
+    fn default() -> Self {
+        TimelineData(Vec::new())
+    }
+}
+
+/// Always equal. The values repeat the timeline, and a caller that clears the timeline of a record
 /// must get the record of a run without one.
-impl PartialEq for NamedEvents {
-    fn eq(&self, _: &NamedEvents) -> bool {
+impl<T> PartialEq for TimelineData<T> {
+    fn eq(&self, _: &Self) -> bool {
         true
     }
+}
+
+/// The error with which a request failed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RequestError {
+    /// The end of the request.
+    pub at: SimTime,
+    pub client: String,
+    pub error: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -264,6 +264,7 @@ impl Record {
     /// Drops the timelines and message counts, which campaigns do not keep.
     pub fn without_timeline(mut self) -> Record {
         self.evidence_mut().named_events.0 = Vec::new();
+        self.evidence_mut().request_errors.0 = Vec::new();
         let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
         Record { timeline, led_to, census, ..self }
     }

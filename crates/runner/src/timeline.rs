@@ -11,7 +11,7 @@ use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, HistoryEvent, Role};
 use hadr_core::internal::log_lines;
 use hadr_core::model::{EventSpec, Names, Registry};
-use hadr_measure::evidence::{NamedEvent, NamedEvents};
+use hadr_measure::evidence::{NamedEvent, TimelineData};
 use hadr_status::delivery::is_delivery;
 
 use super::event_text::EventFormatter;
@@ -168,7 +168,7 @@ impl Timeline {
     }
 
     /// The events that models recorded until `end`.
-    pub(super) fn named_events(&self, end: SimTime) -> NamedEvents {
+    pub(super) fn named_events(&self, end: SimTime) -> TimelineData<NamedEvent> {
         let named = self.sources.iter().filter_map(|(index, event)| {
             let HistoryEvent::Noted { name, fields } = *event else { return None };
             let TimelineLine { at, who, what, .. } = &self.lines[*index];
@@ -177,6 +177,6 @@ impl Timeline {
         });
         let mut events = Vec::from_iter(named.filter(|event| event.at <= end));
         events.sort_by_key(|event| event.at);
-        NamedEvents(events)
+        TimelineData(events)
     }
 }

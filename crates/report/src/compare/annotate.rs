@@ -6,7 +6,7 @@ use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::CellSummary;
 
 use super::figures::time;
-use super::overview::{OverviewCell, has_no_outage};
+use super::overview::{CellResult, has_no_outage};
 
 pub(super) fn find<'a>(all: &'a Assessment, cell: &CellSummary) -> Option<&'a CellAssessment> {
     all.cells
@@ -26,7 +26,7 @@ pub(super) fn below(cell: &CellAssessment, service: &str) -> String {
 
 /// Completes an entry that was made from `statistics` at the level of the headline.
 pub(super) fn headline(
-    entry: &mut OverviewCell,
+    entry: &mut CellResult,
     statistics: &CellSummary,
     assessment: &Assessment,
     cell: &CellAssessment,
@@ -41,6 +41,6 @@ pub(super) fn headline(
         "unknown".clone_into(&mut entry.value);
     }
     if !assessment.targets.full_recovery {
-        entry.flags.extend(super::impact::flags(figures));
+        entry.problems.extend(super::impact::problems(figures));
     }
 }

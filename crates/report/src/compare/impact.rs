@@ -5,7 +5,7 @@ use hadr_campaign::assessment::{Assessment, Impact, ServiceFigures};
 use super::answer::named_design;
 use super::conclusion::section;
 use super::figures::{figure, paragraph, time};
-use super::overview::Flag;
+use super::overview::Problem;
 use crate::format::paint::Ink;
 use crate::run::text::TextOptions;
 use crate::service_level::degradation_text;
@@ -22,14 +22,11 @@ fn runs(service: &ServiceFigures) -> usize {
     service.headline.as_ref().map_or(0, |headline| headline.rto.runs)
 }
 
-/// The flags for a table cell.
-pub(super) fn flags(service: &ServiceFigures) -> impl Iterator<Item = Flag> {
-    let seen = NAMES.into_iter().zip(counts(&service.impact)).filter(|(_, count)| 0 < *count);
-    seen.map(|(name, count)| {
-        let of = runs(service);
-        let text = if count == of { name.to_owned() } else { format!("{name} {count}/{of}") };
-        Flag { text, ink: Ink::Doubt }
-    })
+/// The problems for a table cell.
+pub(super) fn problems(service: &ServiceFigures) -> impl Iterator<Item = Problem> {
+    let of = runs(service) as u64;
+    let seen = NAMES.into_iter().zip(counts(&service.impact));
+    seen.filter_map(move |(name, count)| Problem::counted(name, (count as u64, of), Ink::Doubt))
 }
 
 /// For each of [`NAMES`] that occurred, its size and a description.

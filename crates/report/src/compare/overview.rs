@@ -86,8 +86,43 @@ pub struct Flag {
     pub ink: Ink,
 }
 
-/// Returns the flags of a service. The last argument says whether a loss is within the RPO target.
-type FlagsOf = fn(&CellSummary, &ServiceSummary, bool) -> Vec<Flag>;
+/// A [`Flag`] before it is worded.
+pub(super) struct Problem {
+    pub(super) name: String,
+    /// The runs that had it, and all runs. `None` if every run had it.
+    pub(super) share: Option<(u64, u64)>,
+    pub(super) ink: Ink,
+}
+
+impl Problem {
+    fn always(name: &str, ink: Ink) -> Problem {
+        Problem { name: name.to_owned(), share: None, ink }
+    }
+
+    /// `None` if no run had it.
+    pub(super) fn counted(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Problem> {
+        let share = (events != of).then_some((events, of));
+        (0 < events).then(|| Problem { share, ..Problem::always(name, ink) })
+    }
+
+    fn flag(self) -> Flag {
+        let Problem { name, share, ink } = self;
+        let counted = share.map(|(events, of)| format!("{name} {events}/{of}"));
+        Flag { text: counted.unwrap_or(name), ink }
+    }
+}
+
+/// An [`OverviewCell`] before its flags are worded.
+#[derive(Default)]
+pub(super) struct CellResult {
+    pub(super) value: String,
+    pub(super) problems: Vec<Problem>,
+    lacking: bool,
+}
+
+/// Returns the problems of a service. The last argument says whether a loss is within the RPO
+/// target.
+type ProblemsOf = fn(&CellSummary, &ServiceSummary, bool) -> Vec<Problem>;
 
 /// The overview of each service.
 pub fn overviews(summary: &Summary) -> Vec<Overview> {
@@ -99,14 +134,15 @@ pub(super) fn assessed_overviews(
     summary: &Summary,
     assessment: Option<&Assessment>,
 ) -> Vec<Overview> {
-    let entry = |cell: &CellSummary, service: &str, flags: FlagsOf| {
+    let entry = |cell: &CellSummary, service: &str, problems: ProblemsOf| {
         let assessed = assessment.and_then(|all| annotate::find(all, cell));
         let accepts_loss = assessed.is_some_and(|assessed| assessed.loss_within_target);
-        let mut entry = overview_cell(cell, service, |cell, one| flags(cell, one, accepts_loss));
+        let mut entry = cell_result(cell, service, |cell, one| problems(cell, one, accepts_loss));
         if let Some((all, assessed)) = assessment.zip(assessed) {
             annotate::headline(&mut entry, cell, all, assessed, service);
         }
-        entry
+        let CellResult { value, problems, lacking } = entry;
+        OverviewCell { value, flags: problems.into_iter().map(Problem::flag).collect(), lacking }
     };
 
     let mut services: Vec<&str> = Vec::new();
@@ -125,19 +161,20 @@ pub(super) fn assessed_overviews(
         let matches =
             |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
         let cell = summary.cells.iter().find(matches);
-        cell.map_or_else(OverviewCell::default, |cell| entry(cell, service, flags_and_window))
+        cell.map_or_else(OverviewCell::default, |cell| entry(cell, service, problems_and_window))
     };
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
         let row = |cell: &CellSummary| {
-            let flags_of: FlagsOf = |cell: &CellSummary, service: &ServiceSummary, accepts_loss| {
-                service_flags(cell, service, accepts_loss).into_iter().flatten().collect()
-            };
+            let problems_of: ProblemsOf =
+                |cell: &CellSummary, service: &ServiceSummary, accepts_loss| {
+                    service_problems(cell, service, accepts_loss).into_iter().flatten().collect()
+                };
             let mut cells: Vec<OverviewCell> =
-                services.iter().map(|service| entry(cell, service, flags_of)).collect();
+                services.iter().map(|service| entry(cell, service, problems_of)).collect();
             let split_brain =
-                worst_grade(cell, None).and_then(|seen| split_brain_flag(&seen, &seen.title()));
-            let split_brain = split_brain.map_or("none".to_owned(), |flag| flag.text);
+                worst_grade(cell, None).and_then(|seen| split_brain_problem(&seen, &seen.title()));
+            let split_brain = split_brain.map_or("none".to_owned(), |problem| problem.flag().text);
             cells.push(OverviewCell { value: split_brain, ..OverviewCell::default() });
             (cell.disaster.clone(), cells)
         };
@@ -215,21 +252,21 @@ pub fn not_applicable(summary: &Summary) -> Vec<(&str, Vec<&str>)> {
     reasons
 }
 
-pub(super) fn overview_cell(
+pub(super) fn cell_result(
     cell: &CellSummary,
     service: &str,
-    flags: impl Fn(&CellSummary, &ServiceSummary) -> Vec<Flag>,
-) -> OverviewCell {
+    problems: impl Fn(&CellSummary, &ServiceSummary) -> Vec<Problem>,
+) -> CellResult {
     let Some(service) = cell.services.iter().find(|one| one.name == service) else {
-        return OverviewCell { value: "n/a".into(), lacking: true, ..OverviewCell::default() };
+        return CellResult { value: "n/a".into(), lacking: true, problems: Vec::new() };
     };
     let seen = service.rto.p50.as_ref().map(|p50| p50.at);
-    let mut flags = flags(cell, service);
+    let mut problems = problems(cell, service);
     let noticed = service.noticed;
     let has_outage = !has_no_outage(service);
     if !has_outage && 0 < noticed.events {
-        let text = format!("outage {}/{}", noticed.events, noticed.of);
-        flags.insert(0, Flag { text, ink: Ink::Doubt });
+        let share = Some((noticed.events, noticed.of));
+        problems.insert(0, Problem { share, ..Problem::always("outage", Ink::Doubt) });
     }
     let value = match (seen, service.rto.max) {
         (Some(at), _) if has_outage => rto_text(at),
@@ -240,7 +277,7 @@ pub(super) fn overview_cell(
         (None, Some(max)) if has_outage => format!("≤ {}", rto_text(max)),
         _ => NO_OUTAGE.to_owned(),
     };
-    OverviewCell { value, flags, lacking: false }
+    CellResult { value, problems, lacking: false }
 }
 
 /// Whether the median RTO is zero, or the maximum if there are too few runs.
@@ -251,53 +288,56 @@ pub(super) fn has_no_outage(service: &ServiceSummary) -> bool {
 
 /// The flags to show next to a service's RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let split_brain =
-        worst_grade(cell, Some(&service.name)).and_then(|seen| split_brain_flag(&seen, seen.name));
-    in_order(service_flags(cell, service, false), [split_brain, None])
+    problems(cell, service).into_iter().map(Problem::flag).collect()
 }
 
-/// Like [`flags`], with the dual-active duration on a separate line to save width.
-fn flags_and_window(cell: &CellSummary, service: &ServiceSummary, accepts_loss: bool) -> Vec<Flag> {
+pub(super) fn problems(cell: &CellSummary, service: &ServiceSummary) -> Vec<Problem> {
+    let split_brain = worst_grade(cell, Some(&service.name))
+        .and_then(|seen| split_brain_problem(&seen, seen.name));
+    in_order(service_problems(cell, service, false), [split_brain, None])
+}
+
+/// Like [`problems`], with the dual-active duration on a separate line to save width.
+fn problems_and_window(
+    cell: &CellSummary,
+    service: &ServiceSummary,
+    accepts_loss: bool,
+) -> Vec<Problem> {
     let seen = worst_grade(cell, Some(&service.name));
-    let split_brain = seen.as_ref().and_then(|seen| split_brain_flag(seen, seen.name));
+    let split_brain = seen.as_ref().and_then(|seen| split_brain_problem(seen, seen.name));
     let window = seen.and_then(|seen| seen.window);
-    let window = window.map(|window| Flag { text: format!("for {window}"), ink: Ink::Doubt });
-    in_order(service_flags(cell, service, accepts_loss), [split_brain, window])
+    let window = window.map(|window| Problem::always(&format!("for {window}"), Ink::Doubt));
+    in_order(service_problems(cell, service, accepts_loss), [split_brain, window])
 }
 
 /// Puts a split brain between the flags for availability and those for data.
-fn in_order(service: [Option<Flag>; 6], split_brain: [Option<Flag>; 2]) -> Vec<Flag> {
+fn in_order(service: [Option<Problem>; 6], split_brain: [Option<Problem>; 2]) -> Vec<Problem> {
     let [availability @ .., lost, partial_writes] = service;
     availability.into_iter().chain(split_brain).chain([lost, partial_writes]).flatten().collect()
 }
 
-fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
-    let text = || if events == of { name.to_owned() } else { format!("{name} {events}/{of}") };
-    (0 < events).then(|| Flag { text: text(), ink })
-}
-
-fn service_flags(
+fn service_problems(
     cell: &CellSummary,
     service: &ServiceSummary,
     accepts_loss: bool,
-) -> [Option<Flag>; 6] {
+) -> [Option<Problem>; 6] {
     let (loss, loss_ink) =
         if accepts_loss { ("loss within RPO", Ink::Faint) } else { ("data loss", Ink::Bad) };
     [
-        cell.has_no_injection()
-            .then(|| Flag { text: "no valid injection".to_owned(), ink: Ink::Doubt }),
-        flag("not recovered", (service.censored, service.runs), Ink::Bad),
-        flag("intermittent", (service.fitful, service.runs), Ink::Doubt),
-        flag("partial outage", (service.partial, service.runs), Ink::Doubt),
-        flag(loss, (service.lost.events, service.lost.of), loss_ink),
-        flag("partial writes", (service.halved, service.runs), Ink::Bad),
+        cell.has_no_injection().then(|| Problem::always("no valid injection", Ink::Doubt)),
+        Problem::counted("not recovered", (service.censored, service.runs), Ink::Bad),
+        Problem::counted("intermittent", (service.fitful, service.runs), Ink::Doubt),
+        Problem::counted("partial outage", (service.partial, service.runs), Ink::Doubt),
+        Problem::counted(loss, (service.lost.events, service.lost.of), loss_ink),
+        Problem::counted("partial writes", (service.halved, service.runs), Ink::Bad),
     ]
 }
 
-/// The flag for a split brain, if there was one.
-fn split_brain_flag(seen: &ObservedGrade, name: &str) -> Option<Flag> {
+/// A split brain, if there was one.
+fn split_brain_problem(seen: &ObservedGrade, name: &str) -> Option<Problem> {
     let ink = if seen.grade == Grade::DualActive { Ink::Doubt } else { Ink::Bad };
-    flag(name, (seen.share.events, seen.share.of), ink).filter(|_| seen.grade != Grade::None)
+    let share = (seen.share.events, seen.share.of);
+    Problem::counted(name, share, ink).filter(|_| seen.grade != Grade::None)
 }
 
 #[cfg(test)]

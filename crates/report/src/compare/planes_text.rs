@@ -6,7 +6,7 @@ use hadr_text::wrap_name;
 
 use super::annotate;
 use super::figures::{level, paragraph};
-use super::overview::{OverviewCell, flags, overview_cell};
+use super::overview::{CellResult, cell_result, problems};
 use super::planes::{PlaneRow, rows};
 use super::text::{run_range, write_line};
 use crate::format::paint::{Ink, Paint};
@@ -20,19 +20,19 @@ type Entry = (String, Option<Ink>);
 struct Footnotes(Vec<String>);
 
 impl Footnotes {
-    fn entry(&mut self, cell: &OverviewCell) -> Entry {
+    fn entry(&mut self, cell: &CellResult) -> Entry {
         let mut letters = String::new();
-        for flag in &cell.flags {
-            let finding = match flag.text.rsplit_once(' ') {
-                Some((name, runs)) if runs.contains('/') => format!("{name} in some runs"),
-                _ => flag.text.clone(),
+        for problem in &cell.problems {
+            let finding = match problem.share {
+                Some(_) => format!("{} in some runs", problem.name),
+                None => problem.name.clone(),
             };
             if !self.0.contains(&finding) {
                 self.0.push(finding.clone());
             }
             letters.extend(self.lettered().find(|(_, known)| **known == finding).map(|one| one.0));
         }
-        let ink = cell.flags.iter().map(|flag| flag.ink).max_by_key(|ink| *ink == Ink::Bad);
+        let ink = cell.problems.iter().map(|it| it.ink).max_by_key(|ink| *ink == Ink::Bad);
         let value = &cell.value;
         (if letters.is_empty() { value.clone() } else { format!("[{letters}] {value}") }, ink)
     }
@@ -42,12 +42,12 @@ impl Footnotes {
     }
 }
 
-fn cell(summary: &Summary, all: &Assessment, row: &PlaneRow<'_>, disaster: &str) -> OverviewCell {
+fn cell(summary: &Summary, all: &Assessment, row: &PlaneRow<'_>, disaster: &str) -> CellResult {
     let mut cells = summary.cells.iter().zip(&all.cells);
     let found =
         cells.find(|(one, _)| one.architecture == row.architecture && one.disaster == disaster);
-    let Some((statistics, assessed)) = found else { return OverviewCell::default() };
-    let mut cell = overview_cell(statistics, row.service, flags);
+    let Some((statistics, assessed)) = found else { return CellResult::default() };
+    let mut cell = cell_result(statistics, row.service, problems);
     annotate::headline(&mut cell, statistics, all, assessed, row.service);
     cell
 }

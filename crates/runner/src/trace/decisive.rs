@@ -85,6 +85,8 @@ impl Session {
             record.led_to = select(lines, &errors);
         }
         if self.watch.story {
+            let failed = errors.iter().filter_map(ErrorLine::request_error);
+            record.evidence_mut().request_errors.0 = failed.collect();
             record.timeline.extend(errors.into_iter().map(|error| error.line));
             record.timeline.sort_by_key(|line| line.at);
         }
@@ -255,7 +257,9 @@ const fn entry_of(event: &HistoryEvent) -> Option<(ResourceName, Position)> {
 /// Merges repeated lines, and keeps the first and last few of each kind as decisive.
 fn select(candidates: Vec<Candidate>, errors: &[ErrorLine]) -> Vec<TimelineLine> {
     let errors = OrdMap::from_iter(
-        errors.iter().map(|ErrorLine { line, error }| ((line.event, line.what.as_str()), error)),
+        errors
+            .iter()
+            .map(|ErrorLine { line, error, .. }| ((line.event, line.what.as_str()), error)),
     );
     let mut lines: Vec<TimelineLine> = Vec::new();
     let mut kinds: OrdMap<Relevance, Vec<usize>> = OrdMap::new();

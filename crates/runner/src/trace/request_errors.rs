@@ -5,15 +5,13 @@ use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::error_log::LoggedError;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, Outcome};
+use hadr_measure::evidence::RequestError;
 
 use super::window::EventWindow;
 use super::{Request, RequestResult, Trace};
 use crate::record::{Record, TimelineLine, Weight};
 use crate::session::Session;
 
-/// Separates the service from the error in the line of a failed request. The released
-/// [`Trace::error_of`] has only that line to read.
-const FAILED: &str = " request failed: ";
 /// How far to follow a response back to the server's own error. Allows for a load balancer.
 const HOPS_MAX: usize = 4;
 
@@ -22,6 +20,18 @@ pub(super) struct ErrorLine {
     pub(super) line: TimelineLine,
     /// The error alone, without the request that it failed.
     pub(super) error: String,
+    has_failed_request: bool,
+}
+
+impl ErrorLine {
+    pub(super) fn request_error(&self) -> Option<RequestError> {
+        let ErrorLine { line, error, has_failed_request } = self;
+        has_failed_request.then(|| RequestError {
+            at: line.at,
+            client: line.who.clone(),
+            error: error.clone(),
+        })
+    }
 }
 
 impl Trace {
@@ -30,12 +40,13 @@ impl Trace {
         if matches!(request.heard, RequestResult::InTime | RequestResult::Late) {
             return None;
         }
-        let first = record.timeline.partition_point(|line| line.at < request.ended);
-        record.timeline[first..]
+        let errors = &record.evidence().request_errors.0;
+        let first = errors.partition_point(|failed| failed.at < request.ended);
+        errors[first..]
             .iter()
-            .take_while(|line| line.at == request.ended)
-            .filter(|line| line.who == self.lanes[request.lane].name)
-            .find_map(|line| Some(line.what.split_once(FAILED)?.1))
+            .take_while(|failed| failed.at == request.ended)
+            .find(|failed| failed.client == self.lanes[request.lane].name)
+            .map(|failed| failed.error.as_str())
     }
 }
 
@@ -84,14 +95,22 @@ impl Session {
                     text = format!("{text}; {} logged: {}", name(cause.by), cause.message);
                 }
                 shown.insert((entry.event, &error.message));
-                let line =
-                    line(entry.at, entry.event, entry.by, format!("{service}{FAILED}{text}"));
-                lines.push(ErrorLine { line, error: text });
+                let line = line(
+                    entry.at,
+                    entry.event,
+                    entry.by,
+                    format!("{service} request failed: {text}"),
+                );
+                lines.push(ErrorLine { line, error: text, has_failed_request: true });
             }
         }
         for error in errors.iter().filter(|error| !shown.contains(&(error.event, &error.message))) {
             let line = line(error.at, error.event, error.by, format!("error: {}", error.message));
-            lines.push(ErrorLine { line, error: error.message.to_string() });
+            lines.push(ErrorLine {
+                line,
+                error: error.message.to_string(),
+                has_failed_request: false,
+            });
         }
         lines
     }
