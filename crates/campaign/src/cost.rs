@@ -10,8 +10,7 @@ use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
-use crate::layout::streams;
-use crate::recovery::is_dataless_node;
+use crate::facts::{by_rank, is_dataless, rows};
 use crate::volumes::{Volumes, whole};
 use crate::year::float;
 
@@ -80,10 +79,10 @@ fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
     for process in processes(design, &prices.storage_server) {
         clusters.entry(process.group.as_deref()).or_default().insert(site(design, process.host));
     }
-    // A design that simulates only the NameNodes still has to store its data.
-    let namenodes = sites_with(design, &["namenode"]);
-    if clusters.is_empty() && !namenodes.is_empty() {
-        clusters.insert(None, namenodes);
+    // A design that simulates only metadata servers, such as NameNodes, still has to store its data.
+    let implied = sites_with(design, &Vec::from_iter(rows(|facts| facts.metadata_roles)));
+    if clusters.is_empty() && !implied.is_empty() {
+        clusters.insert(None, implied);
     }
     clusters
 }
@@ -111,7 +110,8 @@ fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacit
     let (mut by_site, mut by_region) = (BTreeMap::new(), BTreeMap::new());
     for member in members {
         let (config, at) = (design.settings.config_of(member), site(design, member.host));
-        let nodes = config.written("hadr.datanode.stands-for").and_then(|text| text.parse().ok());
+        let nodes =
+            rows(|facts| facts.scale_keys).find_map(|key| config.written(key)?.parse().ok());
         *by_site.entry(at).or_insert(0.0) += nodes.unwrap_or(1.0);
         *by_region.entry(&design.topology.sites[at].region).or_insert(0.0) += nodes.unwrap_or(1.0);
     }
@@ -146,13 +146,13 @@ pub(crate) fn has_automatic_failover(design: &Scenario) -> bool {
 pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
     let mut bulk = BTreeSet::from_iter(clusters(design, prices).into_values().flatten());
     let mut tablets = processes(design, &prices.tablet_server);
-    tablets.retain(|process| !is_dataless_node(design, process));
+    tablets.retain(|process| !is_dataless(design, process));
     let others = BTreeSet::from_iter(tablets.iter().map(|one| site(design, one.host)));
     bulk = &bulk
         | &others.into_iter().filter(|at| !is_witness(design, *at, &tablets, &bulk)).collect();
 
-    let databases = sites_with(design, &["database", "postgresql"]);
-    let mut candidates = [bulk, databases, sites_with(design, &["zookeeper"])].into_iter();
+    let small = by_rank(rows(|facts| facts.small_stores)).map(|roles| sites_with(design, roles));
+    let mut candidates = std::iter::once(bulk).chain(small);
     candidates.find(|sites| !sites.is_empty()).unwrap_or_else(|| BTreeSet::from([0]))
 }
 
@@ -294,10 +294,10 @@ pub(crate) fn itemized_cost(
         copies += if duty == Duty::Cold { 1.0 } else { replicas };
         staffed += usize::from(!sites.iter().all(is_cold));
     }
-    // Mirrored Kafka clusters need staff too, unless they belong to an HDFS cluster's group.
-    let ends = streams::KAFKA.flows(design).into_iter().flatten();
-    let running = ends.filter(|broker| !is_cold(&site(design, broker.host)));
-    let mut mirrored = BTreeSet::from_iter(running.map(|broker| broker.group.as_deref()));
+    // Mirrored clusters, such as Kafka's, need staff too, unless they share a group with storage.
+    let ends = rows(|facts| facts.staffed_mirrors).flat_map(|it| it.flows(design)).flatten();
+    let running = ends.filter(|server| !is_cold(&site(design, server.host)));
+    let mut mirrored = BTreeSet::from_iter(running.map(|server| server.group.as_deref()));
     mirrored.retain(|group| !clusters(design, prices).contains_key(group));
     staffed += mirrored.len();
     copies += count(mirrored.len()) * replicas;

@@ -16,14 +16,20 @@ pub use crate::evaluation::summarise;
 pub use crate::evaluator::{
     Batch, Evaluator, Progress, SavedRuns, Timelines, is_sparse_by_default,
 };
+pub use crate::facts::{BuiltinFacts, Facts, Services};
 pub use crate::failover_time::{ClientWait, FailoverSummary, failover_time};
 pub use crate::fuzz::accepted::{Accepted, beyond_promises, exceeded};
 pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
 pub use crate::fuzz::share::Share;
 pub use crate::grade::Grade;
+pub use crate::layout::links::{Links, Mode, group};
+pub use crate::layout::streams::Mirroring;
 use crate::recovery::Figure;
 pub use crate::recovery::basis::{Basis, basis_of, is_assumed, is_repair, is_restore};
-pub use crate::recovery::stores::{SHARDED, STREAM_LAG, knows_stores_of};
+pub use crate::recovery::forced_start::ForcedCommand;
+pub use crate::recovery::stores::{
+    DATABASE, Finder, Group, HDFS, Link, STREAM_LAG, Schedule, Snapshots, Store,
+};
 use crate::volumes::Volumes;
 pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, transfer_time};
 

@@ -16,6 +16,7 @@ pub mod drill;
 mod evaluation;
 mod evaluator;
 pub mod expect;
+mod facts;
 mod failover_time;
 pub mod finding;
 pub mod fuzz;

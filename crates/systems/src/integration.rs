@@ -1,5 +1,6 @@
 //! Describes what hadr's commands know about a built-in system, beyond its model.
 
+use hadr_campaign::internal::Facts;
 use hadr_core::model::existing_data::DataAudit;
 use hadr_core::model::{Placed, System};
 use hadr_import::Importer;
@@ -39,6 +40,8 @@ pub struct Integration {
     /// The changes that `assess` may suggest.
     pub(crate) tunings: &'static [Tuning],
     pub(crate) dependencies: &'static [Step],
+    /// Where it keeps and copies its data, for the recovery arithmetic and the cost.
+    pub(crate) facts: Facts,
 }
 
 /// Why `assess` leaves a role out.

@@ -3,6 +3,7 @@
 
 mod builtin;
 mod consequences;
+mod copies;
 pub mod dependencies;
 pub mod failures;
 pub mod fault_coverage;
@@ -18,6 +19,7 @@ pub mod simplifications;
 mod tests;
 pub mod tuning;
 
+use hadr_campaign::internal::{BuiltinFacts, Facts};
 use hadr_check::{CheckReport, Design, Family};
 use hadr_core::model::System;
 use hadr_import::Importer;
@@ -112,6 +114,15 @@ inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[
 inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[|found| {
     INTEGRATIONS.iter().filter_map(|one| one.audit).for_each(|audit| audit(found));
 }]));
+
+inventory::submit!(BuiltinFacts {
+    systems: &joined!(|one| std::slice::from_ref(&one.facts), Facts::NONE),
+    is_sharded: |role| {
+        // A system without an audit, such as HBase, keeps its shards in another system.
+        let storing = INTEGRATIONS.iter().filter(|one| one.audit.is_some());
+        storing.flat_map(|one| one.shards).any(|shards| shards.role == role)
+    },
+});
 
 inventory::submit!(&crate::server_state::Builtin as &dyn hadr_status::Inspector);
 

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::internal::{SHARDED, knows_stores_of, untested_systems};
-use hadr_core::model::{Registry, ServiceSpec, System};
-use hadr_scenario::model::ProcessSpec;
+use hadr_campaign::internal::Services;
+use hadr_core::model::{ServiceSpec, System};
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 
 use super::{ALL, HYPOTHETICAL, INTEGRATIONS, Integration, rows};
@@ -34,11 +33,6 @@ fn services_of(system: &System) -> impl Iterator<Item = &'static ServiceSpec> {
     system.services.iter().copied().flatten()
 }
 
-fn any_design() -> Scenario {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
-    read_scenario("builtin/architectures/stock-qjm.toml", &[], &vocabulary).unwrap()
-}
-
 #[test]
 fn every_server_role_is_assessed_or_exempt() {
     for Integration { system, roles, exempt, failures, tunings, .. } in INTEGRATIONS {
@@ -62,6 +56,11 @@ fn every_service_is_described_and_its_system_assessed() {
     for Integration { system, services, failures, dependencies, .. } in INTEGRATIONS {
         let described = BTreeSet::from_iter(services.iter().map(|service| service.name));
         assert_eq!(described, services_of(system).map(|service| service.name).collect());
+        for name in described {
+            let facts = Services::of(name).unwrap_or_else(|| panic!("no facts cover {name}"));
+            let is_tested_through_others = ["zookeeper", "kerberos", "etcd"].contains(&system.name);
+            assert_eq!(facts.label.is_none(), is_tested_through_others, "the label of {name}");
+        }
 
         let is_assessed = !failures.is_empty() && !dependencies.is_empty();
         // `assess` reads configuration files, which cannot name a user's program.
@@ -92,44 +91,6 @@ fn every_service_is_audited_or_has_its_unmeasured_harms_listed() {
         (!service.writes && !is_listed).then_some(service.name)
     }));
     assert_eq!(missing, WITHOUT_DATA, "see crates/runner/src/harms.rs");
-}
-
-#[test]
-fn every_system_without_a_workload_is_reported_as_untested() {
-    const TESTED_THROUGH_OTHERS: [&str; 3] = ["zookeeper", "kerberos", "etcd"];
-    const HINT: &str = "see crates/campaign/src/assessment/untested.rs";
-    let design = any_design();
-    let idle = Scenario { loads: Vec::new(), ..design.clone() };
-
-    for system in ALL.iter().filter(|system| !TESTED_THROUGH_OTHERS.contains(&system.name)) {
-        let template = &design.topology.processes[0];
-        let roles = system.roles.iter().copied().flatten();
-        let mut cluster = design.clone();
-        cluster.topology.processes =
-            roles.map(|role| ProcessSpec { role: role.name.into(), ..template.clone() }).collect();
-
-        for ServiceSpec { name, .. } in services_of(system) {
-            cluster.loads.iter_mut().for_each(|load| load.service = name.to_string());
-            assert_eq!(untested_systems(&cluster, &idle).len(), 1, "{name}: {HINT}");
-            assert!(untested_systems(&cluster, &cluster).is_empty(), "{name}: {HINT}");
-        }
-    }
-}
-
-#[test]
-fn recovery_knows_the_stores_of_every_service() {
-    const HINT: &str = "see crates/campaign/src/recovery/stores.rs";
-    let design = any_design();
-    let registry = Registry::builtin();
-    for ServiceSpec { name, .. } in ALL.iter().flat_map(services_of) {
-        assert!(knows_stores_of(name, &design, &registry), "{name}: {HINT}");
-    }
-    assert!(!knows_stores_of("custom-write", &design, &registry));
-
-    // A system without an audit, such as HBase, keeps its shards in another system.
-    let audited = INTEGRATIONS.iter().filter(|system| system.audit.is_some());
-    let holders = audited.flat_map(|system| system.shards).map(|shards| shards.role);
-    assert_eq!(BTreeSet::from_iter(holders), SHARDED.into(), "{HINT}");
 }
 
 /// `hadr list` shows the description, and results use the list of systems.

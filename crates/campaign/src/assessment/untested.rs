@@ -5,22 +5,7 @@ use std::collections::BTreeSet;
 use hadr_scenario::Scenario;
 
 use super::{Assessment, recommend};
-
-/// A system that users call, a role that only it has, and the prefixes of the services that depend
-/// on it. ZooKeeper, databases and the like are tested through these systems.
-const SYSTEMS: [(&str, &str, &[&str]); 11] = [
-    ("HDFS", "namenode", &["hdfs-", "hbase-", "hive-", "hms-", "sql-", "yarn-"]),
-    ("Hive Metastore", "metastore", &["hms-", "hive-", "sql-"]),
-    ("HiveServer2", "hiveserver2", &["hive-"]),
-    ("Impala", "impalad", &["sql-"]),
-    ("Kudu", "kudu-tserver", &["kudu-"]),
-    ("YARN", "resourcemanager", &["yarn-"]),
-    ("HBase", "hbase-regionserver", &["hbase-"]),
-    ("Kafka", "kafka-broker", &["kafka-"]),
-    ("Elasticsearch", "elasticsearch", &["es-"]),
-    ("Kubernetes", "kube-apiserver", &["kube-"]),
-    ("External programs", "external", &["protected-"]),
-];
+use crate::facts::{by_rank, rows};
 
 fn services(design: &Scenario) -> BTreeSet<&str> {
     design.loads.iter().map(|load| load.service.as_str()).collect()
@@ -33,13 +18,14 @@ pub(super) fn services_of(design: &Scenario, alternatives: &[&Scenario]) -> Vec<
     let mut expected = tested.clone();
     expected.extend(alternatives.iter().flat_map(|other| services(other)));
 
-    let idle = SYSTEMS.iter().filter(|(_, role, prefixes)| {
-        let uses = |service: &&str| prefixes.iter().any(|prefix| service.starts_with(prefix));
-        design.topology.processes.iter().any(|process| process.role == *role)
-            && !expected.iter().any(uses)
+    let is_running = |role| design.topology.processes.iter().any(|process| process.role == role);
+    let idle = rows(|facts| facts.services).filter_map(|system| {
+        let label = system.label.filter(|label| is_running(label.role))?;
+        let is_used = expected.iter().any(|service| system.are_used_by(service));
+        (!is_used).then_some((label.rank, label.name))
     });
-    let names = expected.difference(&tested).chain(idle.map(|(system, ..)| system));
-    names.map(|name| (*name).to_owned()).collect()
+    let names = expected.difference(&tested).copied().chain(by_rank(idle));
+    names.map(str::to_owned).collect()
 }
 
 /// The systems of `cluster` on which no workload of `tested` depends.

@@ -1,6 +1,6 @@
 //! Summarises a design's sites, roles and inter-site latencies for a site diagram.
 
-mod links;
+pub(crate) mod links;
 pub(crate) mod streams;
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! Finds the continuous replication between Kafka clusters, and between HBase clusters.
+//! Finds the continuous replication between the clusters of a system such as Kafka or HBase.
 
 use std::collections::BTreeMap;
 
@@ -9,14 +9,11 @@ use super::links::group;
 
 /// A system's replication process, which runs in the group of its target.
 #[derive(Clone, Copy)]
-pub(crate) struct Mirroring {
-    role: &'static str,
+pub struct Mirroring {
+    pub role: &'static str,
     /// The role by which the system's clusters are found.
-    pub(crate) server: &'static str,
+    pub server: &'static str,
 }
-
-pub(crate) const KAFKA: Mirroring = Mirroring { role: "mirrormaker", server: "kafka-broker" };
-pub(crate) const HBASE: Mirroring = Mirroring { role: "hbase-replication", server: "hbase-master" };
 
 impl Mirroring {
     /// The first server of the source and of the target of each flow. A disabled flow is kept for a

@@ -92,7 +92,7 @@ impl Copies {
         let is_hit = |store: &Store| store.home().holders().any(|holder| failure.hits(holder));
         let failed = stores.iter().filter(|store| is_hit(store) || !stores.iter().any(is_hit));
         let written = failed.clone().filter(|store| store.system == first.system);
-        let empty_standby = failed.clone().filter(|store| store.has_data()).find_map(|store| {
+        let empty_standby = failed.clone().filter(|store| store.has_data).find_map(|store| {
             let target = &failover_target(store, failure)?.group;
             target.clone().filter(|_| store.clusters.iter().all(|copy| copy.group != *target))
         });
@@ -124,14 +124,14 @@ impl Copies {
             checkpoint: shortest(secondaries, "dfs.namenode.checkpoint.period"),
             has_trash: own("namenode").iter().any(keeps_trash),
             empty_standby,
-            keeps_partial_files: finder.keeps_partial_files(service),
+            keeps_partial_files: stores.iter().any(|store| store.keeps_partial_files),
             stores,
         }
     }
 
     /// False for a service that has nothing to restore.
     pub(super) fn has_data(&self) -> bool {
-        self.stores.is_empty() || self.stores.iter().any(Store::has_data)
+        self.stores.is_empty() || self.stores.iter().any(|store| store.has_data)
     }
 
     /// Whether clients write to a second cluster themselves, so that it need not lag.
@@ -194,7 +194,7 @@ impl RecoveryModel {
         let of_store = |store: &Store| {
             self.audited(record, store).max(match store.clusters.iter().position(survives) {
                 Some(0) => Survival::Home,
-                _ if !store.has_data() => Survival::Home,
+                _ if !store.has_data => Survival::Home,
                 Some(_) if self.is_deleted_from_mirror(record, service, last) => {
                     Survival::Destroyed { ppm: self.volumes.deleted_ppm() }
                 }

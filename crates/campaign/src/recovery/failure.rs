@@ -9,6 +9,8 @@ use hadr_scenario::internal::{DataDamage, corruption_delay};
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
+use crate::facts::rows;
+
 /// The kinds of disaster for which targets are checked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -45,9 +47,6 @@ impl FailureClass {
         matches!(self, Self::Site | Self::Region)
     }
 }
-
-const DESTRUCTIVE_COMMANDS: [&str; 4] =
-    ["hdfs-delete-written", "hdfs-dfs-rm-written", "database-damage", "database-restore"];
 
 /// How a disaster deletes HDFS files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +98,10 @@ pub(crate) struct Failure {
 
 fn runs_command(fault: &Fault, commands: &[&str]) -> bool {
     matches!(&fault.kind, Kind::Admin { command, .. } if commands.contains(&command.as_str()))
+}
+
+fn erases_data(fault: &Fault) -> bool {
+    runs_command(fault, &Vec::from_iter(rows(|facts| facts.destructive_commands)))
 }
 
 pub(super) fn deletes_files(fault: &Fault) -> bool {
@@ -242,7 +245,7 @@ impl Failure {
             Vec::from_iter(faults.iter().filter(|fault| !fault.is_setup() && matches(fault)))
         };
         let has = |matches| !select(matches).is_empty();
-        let deletes = has(|fault| runs_command(fault, &DESTRUCTIVE_COMMANDS));
+        let deletes = has(erases_data);
         let stopped = extent(design, &select(|fault| stops_work(&fault.kind)));
         let isolated = extent(design, &select(|fault| fault.kind == Kind::Silence));
         let is_partition = Some(FailureClass::Host) < isolated

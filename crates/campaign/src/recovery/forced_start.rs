@@ -8,72 +8,45 @@ use hadr_runner::Record;
 use hadr_runner::internal::evidence_mut;
 use hadr_scenario::Scenario;
 
-/// The systems that can be forced to start.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct ForcedStart {
-    hdfs: bool,
-    kafka: bool,
-    database: bool,
+use crate::facts::{by_rank, rows};
+
+pub struct ForcedCommand {
+    pub(super) command: Kind,
+    /// Its target.
+    pub(super) role: &'static str,
 }
 
-fn count(scenario: &Scenario, role: &str) -> usize {
-    scenario.topology.processes.iter().filter(|process| process.built_by == role).count()
+impl ForcedCommand {
+    pub fn new(command: &str, argument: &str, role: &'static str) -> ForcedCommand {
+        let arguments = vec![argument.to_owned()];
+        ForcedCommand { command: Kind::Admin { command: command.to_owned(), arguments }, role }
+    }
 }
 
-/// A replication group whose members have all stopped does not form again by itself.
-fn first_group_member(scenario: &Scenario) -> Option<&str> {
-    let first = scenario.topology.processes.iter().find(|it| it.built_by == "database")?;
-    let config = scenario.settings.config_of(first);
-    config.written("group_replication_group_name").filter(|it| !it.is_empty()).map(|_| &*first.name)
-}
+/// The systems that are forced to start, with one bit for each row of `Facts::services`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ForcedStart(u64);
 
 impl ForcedStart {
     /// Forces only the systems that `services` may be waiting for, to spare the data of the others.
     pub(super) fn for_services<'a>(
-        services: impl Iterator<Item = &'a str>,
+        services: impl Iterator<Item = &'a str> + Clone,
         scenario: &Scenario,
     ) -> Option<ForcedStart> {
-        let mut forced = ForcedStart::default();
-        for (system, _) in services.filter_map(|service| service.split_once('-')) {
-            match system {
-                "hdfs" | "hbase" | "hms" | "hive" | "sql" | "yarn" => {
-                    forced.hdfs = 0 < count(scenario, "namenode");
-                }
-                "kafka" => forced.kafka = true,
-                _ => {}
-            }
-            forced.database |=
-                ["hms", "hive", "sql"].contains(&system) && first_group_member(scenario).is_some();
-        }
-        (forced != ForcedStart::default()).then_some(forced)
+        let forced = rows(|facts| facts.services).enumerate().filter(|(_, system)| {
+            services.clone().any(|service| system.are_used_by(service))
+                && system.forced_start.is_some_and(|(_, commands)| !commands(scenario).is_empty())
+        });
+        let bits = forced.fold(0, |bits, (index, _)| bits | 1 << index);
+        (bits != 0).then_some(ForcedStart(bits))
     }
 
-    /// The commands in order, each with the role that is its target.
-    pub(super) fn commands(self, scenario: &Scenario) -> Vec<(Kind, &'static str)> {
-        let command = |command: &str, argument: &str, role| {
-            let (command, arguments) = (command.to_owned(), vec![argument.to_owned()]);
-            (Kind::Admin { command, arguments }, role)
-        };
-        // Only JournalNodes fence an old active that the operator cannot see. Without arguments,
-        // haadmin needs a single nameservice, and does nothing if a NameNode is active.
-        let processes = scenario.topology.processes.iter();
-        let groups =
-            Vec::from_iter(processes.filter(|it| it.role == "namenode").map(|it| &it.group));
-        let may_promote = 0 < count(scenario, "journalnode")
-            && 0 < count(scenario, "zkfc")
-            && 1 < groups.len()
-            && groups.iter().all(|group| *group == groups[0]);
-
-        let commands = [
-            self.hdfs.then(|| command("dfsadmin-safemode", "forceExit", "namenode")),
-            (self.hdfs && may_promote)
-                .then(|| command("haadmin-transition-to-active", "-forcemanual", "namenode")),
-            self.kafka.then(|| command("kafka-leader-election", "unclean", "kafka-broker")),
-            first_group_member(scenario)
-                .filter(|_| self.database)
-                .map(|first| command("database-force-members", first, "database")),
-        ];
-        commands.into_iter().flatten().collect()
+    /// The commands in order.
+    pub(super) fn commands(self, scenario: &Scenario) -> Vec<ForcedCommand> {
+        let systems = rows(|facts| facts.services).enumerate();
+        let forced = systems.filter(|(index, _)| self.0 & 1 << index != 0);
+        let steps = by_rank(forced.filter_map(|(_, system)| system.forced_start));
+        steps.flat_map(|commands| commands(scenario)).collect()
     }
 }
 

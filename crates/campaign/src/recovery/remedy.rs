@@ -8,7 +8,7 @@ use hadr_runner::Record;
 use hadr_scenario::Scenario;
 
 use super::failure::{is_hardware, is_lasting};
-use super::forced_start::ForcedStart;
+use super::forced_start::{ForcedCommand, ForcedStart};
 use super::horizon::AUTOMATIC;
 use super::{RecoveryModel, elapsed};
 
@@ -116,7 +116,7 @@ impl RecoveryModel {
             add(STEP.times(9), promotion.kind.clone(), promotion.target.of.clone(), End::Act);
         }
         let commands = remedy.forces.map(|forced| forced.commands(scenario)).unwrap_or_default();
-        for (step, (command, role)) in (0..).zip(commands) {
+        for (step, ForcedCommand { command, role }) in (0..).zip(commands) {
             add(PATIENCE + STEP.times(step), command, Group::Role(role.to_owned()), End::Act);
         }
 

@@ -83,7 +83,7 @@ impl RecoveryModel {
         for (index, (store, survival)) in survivals.into_iter().enumerate() {
             let standby = self.empty_standby(record, store);
             let ppm = match survival {
-                _ if !store.has_data() => continue,
+                _ if !store.has_data => continue,
                 _ if is_damaged || standby.is_some() => ALL_PPM,
                 Survival::Destroyed { ppm } => ppm,
                 _ if index == 0 && is_deleted && self.failure.deletion.is_some() => {
@@ -193,7 +193,7 @@ impl RecoveryModel {
     /// A simulated backup job that the damage spares, unless some store has no copy at all.
     fn undescribed_backup(&self, service: &ServiceRecord) -> Option<&str> {
         let stores = self.copies.get(&service.name)?.stores.iter();
-        let lacking = stores.filter(|it| it.has_data() && self.restore_point(it, None).is_none());
+        let lacking = stores.filter(|it| it.has_data && self.restore_point(it, None).is_none());
         let jobs = lacking.map(|store| {
             let is_described = self.volumes.backups.iter().any(|it| it.policy.covers(store.data));
             let is_spared = self.failure.damage != Some(DataDamage::Credentials);

@@ -22,11 +22,10 @@ use super::horizon::{AUTOMATIC, is_affordable};
 use super::remedy::{Remedy, ends_with_restart};
 use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
+use crate::facts::lists;
 
 /// A result that this many runs share, without exception, is not simulated again.
 const CONFIRMATIONS: usize = 2;
-/// The roles that can acknowledge a write before another server has it.
-const ASYNCHRONOUS: [&str; 2] = ["database", "kafka-broker"];
 
 /// A service that has not recovered at one of the two levels.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -286,8 +285,10 @@ impl<'a> Trials<'a> {
         let lost = self.lost_hosts(record);
         let stores = self.model.copies_of(service).stores.iter();
         let mut holders = stores.flat_map(|store| store.home().holders());
+        let is_asynchronous =
+            |holder: &ProcessSpec| lists(|facts| facts.asynchronous_roles, &holder.role);
         !self.model.failure.lost_with_site.is_empty()
-            || holders.any(|it| lost.contains_key(&it.host) && ASYNCHRONOUS.contains(&&*it.role))
+            || holders.any(|it| lost.contains_key(&it.host) && is_asynchronous(it))
     }
 
     /// The result of earlier runs, if it may stand for this one. That a repair ends an interruption

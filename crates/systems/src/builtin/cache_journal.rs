@@ -1,5 +1,7 @@
 //! Ties the edit log in a cache to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, SlowDisk};
 use crate::fault_coverage::common::{BASIC, BUFFERED, DISK, LIGHT, except, is_set, unsynced};
@@ -20,6 +22,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const UNSYNCED: Condition = unsynced(|plan, _, daemon| {

@@ -1,5 +1,7 @@
 //! Ties DNS failover to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};
 use crate::fault_coverage::common::{BASIC, BY_ADDRESS, DISK, LIGHT, MONOTONIC, STATELESS};
@@ -19,6 +21,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, Report, View};
 
@@ -38,6 +40,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 150, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("es", |finder, _, group| vec![finder.alone(ELASTICSEARCH, group)])
+        .labelled(90, "Elasticsearch", ELASTICSEARCH)],
+    is_dataless: has_no_shards,
+    ..Facts::NONE
 };
 
 const ELASTICSEARCH: &str = "elasticsearch";
@@ -147,4 +157,10 @@ fn needs(view: &dyn View, client: &Placed) -> Check {
         }
         may_end("the election of an Elasticsearch master")
     })
+}
+
+fn has_no_shards(design: &Scenario, process: &ProcessSpec) -> bool {
+    let lacks_data = |roles: &str| !roles.contains("data");
+    process.role == ELASTICSEARCH
+        && design.settings.config_of(process).written("node.roles").is_some_and(lacks_data)
 }

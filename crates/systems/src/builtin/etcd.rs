@@ -1,5 +1,6 @@
 //! Ties etcd to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_status::View;
@@ -27,6 +28,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 130, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("etcd", |finder, _, group| vec![finder.alone("etcd", group)])],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,6 @@
 //! Ties external programs to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::EventName;
 use hadr_core::model::Placed;
 use hadr_external::keys::PERIODIC;
@@ -27,6 +28,15 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("protected", |finder, _, group| {
+        vec![finder.alone("external", group)]
+    })
+    .labelled(110, "External programs", "external")],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {

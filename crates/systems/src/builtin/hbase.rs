@@ -1,5 +1,6 @@
 //! Ties HBase to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, Group, HDFS, Mirroring, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_scenario::model::ProcessSpec;
@@ -8,6 +9,7 @@ use hadr_status::{Access, View};
 use super::zookeeper;
 use crate::consequences;
 use crate::consequences::leases::Session;
+use crate::copies;
 use crate::dependencies::{Builder, Step, qualified};
 use crate::failures::{CRASH, Failure, HOST};
 use crate::fault_coverage::Coverage::{Harmless, Modelled, NotModelled};
@@ -59,6 +61,15 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 50, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("hbase", |finder, _, group| vec![recovery_store(finder, group)])
+        .using(&["hdfs"])
+        .labelled(70, "HBase", REGION_SERVER)],
+    links: &[(70, |links| links.add_streams("HBase", MIRRORING))],
+    ..Facts::NONE
 };
 
 const HOST_SURVIVES: Condition = Condition {
@@ -174,4 +185,16 @@ pub(super) fn needs(view: &dyn View, user: &Placed, needs_master: bool) -> Check
 fn regions_and_files<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
     let regions = uses(view, REGION_SERVER, Access::Single, vec![client]);
     [regions, files_of(view, client, REGION_SERVER)].concat()
+}
+
+const MIRRORING: Mirroring = Mirroring { role: "hbase-replication", server: "hbase-master" };
+
+/// Its clusters are known by the nameservices that hold their files.
+pub(super) fn recovery_store<'a>(finder: Finder<'a>, group: Group<'_>) -> Store {
+    let nameservice = |group: Group<'a>| finder.cluster_of("namenode", group);
+    let order = finder.failover_order(MIRRORING.server, group);
+    let order = Vec::from_iter(order.into_iter().map(nameservice));
+    let links = finder.streams(MIRRORING, nameservice);
+    let files = |group| copies::hdfs::parts(finder, group, true);
+    Store { data: "hbase", ..finder.replicated(HDFS, &order, &links, files) }
 }

@@ -1,15 +1,18 @@
 //! Ties HDFS to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, ForcedCommand, Group, Services, Store};
 use hadr_check::design::Nameservice;
 use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
 use hadr_hdfs::router::options::has_local_store;
+use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 use petgraph::graph::NodeIndex;
 
 use crate::consequences;
 use crate::consequences::leases::Session;
+use crate::copies;
 use crate::dependencies::{Builder, Step, majority, qualified};
 use crate::failures::{Action, CRASH, Failure, HANG, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
@@ -72,6 +75,19 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 30, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("hdfs", recovery_stores)
+        .labelled(10, "HDFS", "namenode")
+        .forced_by(10, forced_start)],
+    links: &[(10, copies::hdfs::add_links)],
+    backup_roles: &["fsimage-backup"],
+    destructive_commands: &["hdfs-delete-written", "hdfs-dfs-rm-written"],
+    metadata_roles: &["namenode"],
+    scale_keys: &["hadr.datanode.stands-for"],
+    ..Facts::NONE
 };
 
 const ISOLATED: Action = Action::Temporary(
@@ -295,4 +311,35 @@ fn uses_files(view: &dyn View, client: &Placed) -> Check {
 /// Writers count too: they are often the only workload, and stand for the jobs of a cluster.
 fn blocks<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
     uses(view, DATANODE, Access::Single, vec![client])
+}
+
+fn recovery_stores(finder: Finder<'_>, service: &str, group: Group<'_>) -> Vec<Store> {
+    let needs_blocks = matches!(service, "hdfs-write" | "hdfs-read" | "hdfs-stream");
+    vec![copies::hdfs::store(finder, service, group, needs_blocks)]
+}
+
+fn forced_start(scenario: &Scenario) -> Vec<ForcedCommand> {
+    let processes = &scenario.topology.processes;
+    let has = |role| processes.iter().any(|process| process.built_by == role);
+    if !has("namenode") {
+        return Vec::new();
+    }
+
+    // Only JournalNodes fence an old active that the operator cannot see. Without arguments,
+    // haadmin needs a single nameservice, and does nothing if a NameNode is active.
+    let namenodes = Vec::from_iter(processes.iter().filter(|process| process.role == "namenode"));
+    let may_promote = has("journalnode")
+        && has("zkfc")
+        && 1 < namenodes.len()
+        && namenodes.iter().all(|namenode| namenode.group == namenodes[0].group);
+
+    let mut commands = vec![ForcedCommand::new("dfsadmin-safemode", "forceExit", "namenode")];
+    if may_promote {
+        commands.push(ForcedCommand::new(
+            "haadmin-transition-to-active",
+            "-forcemanual",
+            "namenode",
+        ));
+    }
+    commands
 }

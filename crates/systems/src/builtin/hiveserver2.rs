@@ -1,5 +1,6 @@
 //! Ties HiveServer2 to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};
@@ -7,6 +8,7 @@ use hadr_status::View;
 
 use super::{hms, zookeeper};
 use crate::consequences::leases::Session;
+use crate::copies;
 use crate::dependencies::{Builder, Step};
 use crate::failures::{CRASH, Failure, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
@@ -39,6 +41,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 90, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("hive", recovery_stores).using(&["hdfs", "hms"]).labelled(
+        30,
+        "HiveServer2",
+        "hiveserver2",
+    )],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {
@@ -99,4 +111,12 @@ fn needs(view: &dyn View, client: &Placed, creates_tables: bool) -> Check {
         }
     }
     Ok(())
+}
+
+fn recovery_stores<'a>(finder: Finder<'a>, service: &str, group: Group<'a>) -> Vec<Store> {
+    let tables = hms::recovery_store(finder, group);
+    match service {
+        "hive-ddl" | "hive-describe" => vec![tables],
+        _ => vec![tables, copies::hdfs::store(finder, service, group, true)],
+    }
 }

@@ -1,5 +1,9 @@
 //! Ties the Hive Metastore to hadr's commands.
 
+use hadr_campaign::internal::{
+    DATABASE, Facts, Finder, Group, Link, Links, Mode, Services, Store, group,
+};
+use hadr_core::engine::config::Unit;
 use hadr_core::model::Placed;
 use hadr_status::{Access, Report, View};
 
@@ -34,6 +38,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 80, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("hms", |finder, _, group| vec![recovery_store(finder, group)])
+        .using(&["hdfs"])
+        .labelled(20, "Hive Metastore", "metastore")
+        .forced_by(30, rdbms::forced_start)],
+    links: &[(40, add_hive_replication)],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {
@@ -115,5 +129,34 @@ pub(super) fn stores<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>>
         TSERVER => uses(view, TSERVER, Access::Replicated, users),
         REGION_SERVER => uses(view, REGION_SERVER, Access::Single, users),
         _ => Vec::new(),
+    }
+}
+
+pub(super) fn recovery_store<'a>(finder: Finder<'a>, group: Group<'a>) -> Store {
+    match finder.design.metastore_store() {
+        Some(store) if store.system == "kudu" => return kudu::recovery_store(finder, group),
+        Some(_) => return hbase::recovery_store(finder, group),
+        None => {}
+    }
+
+    let links = Vec::from_iter(finder.of_role("hive-repl").filter_map(|job| {
+        Some(Link {
+            from: finder.cluster_of(DATABASE, Some(&finder.setting(job, "hadr.hive-repl.source"))),
+            to: finder.cluster_of(DATABASE, finder.group(job)),
+            schedule: Some(finder.schedule(job, "hadr.hive-repl")?),
+        })
+    }));
+    finder.replicated(DATABASE, &finder.failover_order(DATABASE, group), &links, |group| {
+        let roles = [DATABASE, "postgresql", "database-backup"];
+        vec![roles.map(|role| finder.serving(role, group)).concat()]
+    })
+}
+
+fn add_hive_replication(links: &mut Links<'_>) {
+    for job in links.of_role("hive-repl") {
+        let source = links.first("metastore", &links.setting(job, "hadr.hive-repl.source"));
+        let interval_s = links.seconds(job, "hadr.hive-repl.interval", Unit::Secs);
+        let mode = Mode::Periodic(interval_s.unwrap_or(900));
+        links.add("Hive", [source, links.first("metastore", group(job))], mode);
     }
 }

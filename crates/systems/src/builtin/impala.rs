@@ -1,10 +1,12 @@
 //! Ties Impala to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_status::{Report, View};
 
 use super::hms;
+use crate::copies;
 use crate::dependencies::{Builder, Step};
 use crate::failures::{CRASH, Failure, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
@@ -36,6 +38,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 100, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("sql", recovery_stores)
+        .using(&["hdfs", "hms"])
+        .labelled(40, "Impala", "impalad")],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {
@@ -136,4 +146,12 @@ fn executors(view: &dyn View, coordinator: &Placed) -> Check {
         }
     }
     Ok(())
+}
+
+fn recovery_stores<'a>(finder: Finder<'a>, service: &str, group: Group<'a>) -> Vec<Store> {
+    let tables = hms::recovery_store(finder, group);
+    match service {
+        "sql-ddl" | "sql-describe" => vec![tables],
+        _ => vec![copies::hdfs::store(finder, service, group, true), tables],
+    }
 }

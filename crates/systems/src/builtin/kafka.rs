@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::internal::{Facts, Finder, ForcedCommand, Group, Mirroring, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_kafka::client_keys::{ACKS, Acks};
@@ -60,6 +61,20 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 110, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("kafka", recovery_stores)
+        .labelled(80, "Kafka", BROKER)
+        .forced_by(20, |_| vec![ForcedCommand::new("kafka-leader-election", "unclean", BROKER)])],
+    links: &[
+        (60, |links| links.add_stretched_clusters("Kafka", BROKER)),
+        (61, |links| links.add_streams("Kafka", MIRRORING)),
+    ],
+    asynchronous_roles: &[BROKER],
+    staffed_mirrors: &[MIRRORING],
+    ..Facts::NONE
 };
 
 const BROKER: &str = "kafka-broker";
@@ -222,4 +237,14 @@ fn partitions<'a>(view: &'a dyn View, client: &'a Placed) -> Vec<Use<'a>> {
     let waits_for_all = client.config.get(ACKS) == Acks::All;
     let access = if waits_for_all { Access::Replicated } else { Access::Single };
     uses(view, BROKER, access, vec![client])
+}
+
+const MIRRORING: Mirroring = Mirroring { role: "mirrormaker", server: BROKER };
+
+fn recovery_stores(finder: Finder<'_>, _service: &str, group: Group<'_>) -> Vec<Store> {
+    let order = finder.failover_order(BROKER, group);
+    let links = finder.streams(MIRRORING, |group| group);
+    let parts =
+        |group| vec![finder.serving(BROKER, group), finder.serving("kafka-controller", group)];
+    vec![finder.replicated("kafka", &order, &links, parts)]
 }

@@ -1,5 +1,7 @@
 //! Ties keepalived and LVS to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;
@@ -24,6 +26,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,6 @@
 //! Ties Kerberos to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_status::View;
 
@@ -30,6 +31,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 10, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("kerberos", |finder, _, _| Vec::from_iter(finder.realm()))],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,6 @@
 //! Ties Kubernetes to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_scenario::model::ProcessSpec;
@@ -37,6 +38,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 140, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("kube", |finder, _, group| vec![finder.alone("etcd", group)])
+        .labelled(100, "Kubernetes", "kube-apiserver")],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,7 @@
 //! Ties Kudu to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
+use hadr_core::engine::config::Unit;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_status::{Access, View};
@@ -40,6 +42,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 70, add: add_as_store }, Step { rank: 120, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("kudu", |finder, _, group| vec![recovery_store(finder, group)])
+        .labelled(50, "Kudu", TSERVER)],
+    links: &[(20, |links| links.add_stretched_clusters("Kudu", TSERVER)), (21, add_backups)],
+    ..Facts::NONE
 };
 
 const UNSYNCED: Condition =
@@ -117,4 +127,30 @@ pub(super) fn needs(view: &dyn View, user: &Placed) -> Check {
         masters.quorum()?;
     }
     masters.leader(Role::Leader).map(drop)
+}
+
+pub(super) fn recovery_store(finder: Finder<'_>, group: Group<'_>) -> Store {
+    let links = Vec::from_iter(finder.of_role("kudu-backup").filter_map(|job| {
+        // A job whose source is its own cluster runs only for a failback.
+        let source = finder.setting(job, "hadr.kudu-backup.source");
+        let to = finder.group(job);
+        let mut groups = finder.of_role("kudu-master").map(|master| finder.group(master));
+        let from = groups.find(|it| *it != to && (source.is_empty() || *it == Some(&source)))?;
+        Some(Link { from, to, schedule: Some(finder.schedule(job, "hadr.kudu-backup")?) })
+    }));
+    finder.replicated("kudu", &finder.failover_order("kudu-master", group), &links, |group| {
+        vec![finder.serving("kudu-master", group), finder.serving(TSERVER, group)]
+    })
+}
+
+/// A job whose source is its own cluster is for failback, and matches no master here.
+fn add_backups(links: &mut Links<'_>) {
+    for job in links.of_role("kudu-backup") {
+        let name = links.setting(job, "hadr.kudu-backup.source");
+        let mut others = links.of_role("kudu-master").filter(|it| group(it) != group(job));
+        let source = others.find(|master| name.is_empty() || group(master) == name);
+        let interval_s = links.seconds(job, "hadr.kudu-backup.interval", Unit::Millis);
+        let mode = Mode::Periodic(interval_s.unwrap_or(3_600));
+        links.add("Kudu", [source, links.first("kudu-master", group(job))], mode);
+    }
 }

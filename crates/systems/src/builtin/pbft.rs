@@ -1,5 +1,7 @@
 //! Ties the PBFT journal to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};
@@ -20,6 +22,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

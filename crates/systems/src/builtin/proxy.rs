@@ -1,5 +1,7 @@
 //! Ties HAProxy to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;
@@ -27,6 +29,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

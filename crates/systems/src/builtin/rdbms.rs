@@ -1,11 +1,14 @@
 //! Ties the relational databases and their failover managers to hadr's commands.
 
+use hadr_campaign::internal::{Facts, ForcedCommand};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_scenario::Scenario;
 use hadr_status::{Report, View};
 
 use super::zookeeper;
 use crate::consequences::leases::Session;
+use crate::copies::databases;
 use crate::dependencies::{Builder, Step, majority};
 use crate::failures::{Failure, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
@@ -44,6 +47,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: &[],
     dependencies: &[Step { rank: 60, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    links: &[(30, databases::add_replicas), (50, databases::add_backups)],
+    asynchronous_roles: &["database"],
+    backup_roles: &["database-backup"],
+    destructive_commands: &["database-damage", "database-restore"],
+    small_stores: &[(10, &["database", "postgresql"])],
+    ..Facts::NONE
 };
 
 const COVERAGE: Declaration = Declaration {
@@ -141,4 +154,16 @@ fn promotion(view: &dyn View, replica: &Placed) -> Check {
         Some(manager) => Servers::of(view, replica, manager).any(),
         None => needs_repair("an operator to promote a database server (none is the primary)"),
     }
+}
+
+/// A replication group whose members have all stopped does not form again by itself.
+pub(super) fn forced_start(scenario: &Scenario) -> Vec<ForcedCommand> {
+    let first = scenario.topology.processes.iter().find(|process| process.built_by == "database");
+    let member = first.filter(|server| {
+        let config = scenario.settings.config_of(server);
+        config.written("group_replication_group_name").is_some_and(|name| !name.is_empty())
+    });
+    Vec::from_iter(
+        member.map(|it| ForcedCommand::new("database-force-members", &it.name, "database")),
+    )
 }

@@ -1,5 +1,7 @@
 //! Ties site failover to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
@@ -26,6 +28,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,7 @@
 //! Ties the benchmarks of the engine to hadr's commands.
 
+use hadr_campaign::internal::Facts;
+
 use crate::fault_coverage::Coverage::Harmless;
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
@@ -27,6 +29,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: &[],
     tunings: &[],
     dependencies: &[],
+    facts: Facts::NONE,
 };
 
 const COVERAGE: Declaration = Declaration {

@@ -1,5 +1,6 @@
 //! Ties YARN to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_status::View;
@@ -39,6 +40,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 40, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("yarn", recovery_stores).using(&["hdfs"]).labelled(
+        60,
+        "YARN",
+        "resourcemanager",
+    )],
+    ..Facts::NONE
 };
 
 /// Each ApplicationMaster is a new JVM, but shares its NodeManager's addresses in the model.
@@ -171,4 +182,11 @@ fn starts_containers(view: &dyn View, node: &Placed) -> Check {
     } else {
         Ok(())
     }
+}
+
+fn recovery_stores(finder: Finder<'_>, _service: &str, group: Group<'_>) -> Vec<Store> {
+    let group = finder.failover_order("resourcemanager", group)[0];
+    let ensemble = finder.serving("zookeeper", finder.cluster_of("zookeeper", group));
+    let holders = [finder.serving("resourcemanager", group), ensemble].concat();
+    vec![Store { has_data: false, ..finder.unreplicated("yarn", holders) }]
 }

@@ -1,5 +1,6 @@
 //! Ties ZooKeeper to hadr's commands.
 
+use hadr_campaign::internal::{Facts, Services};
 use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
 use hadr_status::View;
@@ -37,6 +38,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
     failures: FAILURES,
     tunings: TUNINGS,
     dependencies: &[Step { rank: 20, add: add_to_graph }],
+    facts: FACTS,
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("zk", |finder, _, group| vec![finder.alone("zookeeper", group)])],
+    small_stores: &[(20, &["zookeeper"])],
+    ..Facts::NONE
 };
 
 const UNSYNCED: Condition = unsynced(|plan, _, daemon| is_set(plan, daemon, "forceSync", "no"));
