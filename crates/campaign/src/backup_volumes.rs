@@ -19,6 +19,11 @@ pub(crate) struct BackupVolume {
     pub(crate) link: Option<DataLink>,
 }
 
+/// A backup stores one full copy, and all changes within its retention.
+pub fn backup_size_tb(stored_tb: f64, changed_tb_per_day: f64, retention: SimDuration) -> f64 {
+    stored_tb + changed_tb_per_day * (seconds(retention) / DAY_S)
+}
+
 impl BackupVolume {
     pub(crate) fn new(policy: BackupPolicy, link: Option<DataLink>) -> BackupVolume {
         let tb = |bytes| float(bytes) / 1e12;
@@ -43,11 +48,10 @@ impl Volumes {
         (tb * 1e3).ceil() / 1e3
     }
 
-    /// Each backup stores one full copy, and all changes within its retention.
     pub(crate) fn backup_storage_tb(&self) -> f64 {
         let sizes = self.backups.iter().map(|backup| {
-            let days = seconds(backup.policy.retention) / DAY_S;
-            backup.stored_tb.unwrap_or(self.stored_tb) + self.backup_tb_per_day(backup) * days
+            let stored_tb = backup.stored_tb.unwrap_or(self.stored_tb);
+            backup_size_tb(stored_tb, self.backup_tb_per_day(backup), backup.policy.retention)
         });
         sizes.sum()
     }

@@ -11,6 +11,7 @@ use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
 use crate::facts::{by_rank, is_dataless, rows};
+use crate::pricing::{facility_cost, object_storage_per_tb, people};
 use crate::volumes::{Volumes, whole};
 use crate::year::float;
 
@@ -169,12 +170,6 @@ fn standby_groups(design: &Scenario) -> BTreeSet<String> {
     &later - &first
 }
 
-pub(crate) fn object_storage_per_tb(prices: &PriceList) -> f64 {
-    let server = &prices.storage_server;
-    let derived = 2.0 * server.annual_cost / server.capacity_tb.unwrap_or(1.0);
-    prices.standby.object_storage_per_tb.unwrap_or(derived)
-}
-
 /// When a server runs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Duty {
@@ -253,7 +248,7 @@ fn backup_link_cost(prices: &PriceList, volumes: &Volumes) -> f64 {
     costs.sum()
 }
 
-fn count(items: usize) -> f64 {
+pub(crate) fn count(items: usize) -> f64 {
     float(items as u64)
 }
 
@@ -328,17 +323,15 @@ pub(crate) fn itemized_cost(
     let occupied = counted.iter().map(|host| site(design, *host)).chain(masters.into_keys());
     let occupied = BTreeSet::from_iter(occupied);
     let witnesses = occupied.difference(&sites).count();
-    let PriceList { staff, facilities, energy, .. } = prices;
-    let people = count(staffed_sites) * staff.per_data_centre
-        + count(staffed.max(1)) * staff.per_cluster
-        + if has_automatic_failover(design) { staff.automatic_failover } else { 0.0 };
+    let PriceList { staff, energy, .. } = prices;
+    let people = people(prices, staffed_sites, staffed.max(1), has_automatic_failover(design));
     let mwh = fleet.watts * HOURS_PER_YEAR / 1e6 * (1.0 + energy.overhead_percent / 100.0);
     let standby_tb =
         if has_object_store && volumes.is_replicated { volumes.stored_tb } else { 0.0 };
     let items = [
         fleet.cost,
         people * staff.annual_cost,
-        count(data_centres) * facilities.data_centre + count(witnesses) * facilities.witness,
+        facility_cost(prices, data_centres, witnesses),
         network_cost(design, prices, volumes),
         (mwh * energy.price_per_mwh).floor(),
         (standby_tb + volumes.backup_storage_tb()) * object_storage_per_tb(prices),

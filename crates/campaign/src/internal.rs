@@ -10,6 +10,7 @@ pub use crate::assessment::figures::{CellFigures, RecoveryTimes, full_recovery_m
 pub use crate::assessment::sampling::{BATCH, add_runs, next_run_count};
 pub use crate::assessment::slowness::slow_until_repair;
 pub use crate::assessment::untested::{add_untested_services, untested_systems};
+pub use crate::backup_volumes::backup_size_tb;
 pub use crate::case::{Case, CellRuns};
 use crate::cost::{AnnualCost, CostParts};
 pub use crate::evaluation::summarise;
@@ -24,6 +25,7 @@ pub use crate::fuzz::share::Share;
 pub use crate::grade::Grade;
 pub use crate::layout::links::{Links, Mode, group};
 pub use crate::layout::streams::Mirroring;
+pub use crate::pricing::{facility_cost, object_storage_per_tb, people};
 use crate::recovery::Figure;
 pub use crate::recovery::basis::{Basis, basis_of, is_assumed, is_repair, is_restore};
 pub use crate::recovery::forced_start::ForcedCommand;
@@ -36,10 +38,6 @@ pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, transfer_time};
 /// The annual cost of a design, and its items.
 pub fn itemized_cost(design: &Scenario, prices: &PriceList) -> (AnnualCost, CostParts) {
     crate::cost::itemized_cost(design, prices, &Volumes::of(design, prices))
-}
-
-pub fn object_storage_per_tb(prices: &PriceList) -> f64 {
-    crate::cost::object_storage_per_tb(prices)
 }
 
 /// The figure of an exact duration.

@@ -29,6 +29,7 @@ pub mod level;
 pub mod long_horizon;
 pub mod pool;
 pub mod precision;
+mod pricing;
 pub mod recovery;
 pub mod regression;
 #[cfg(any(test, feature = "test-support"))]

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use hadr_campaign::cost::CostParts;
-use hadr_campaign::internal::{itemized_cost, object_storage_per_tb};
+use hadr_campaign::internal::{
+    backup_size_tb, facility_cost, itemized_cost, object_storage_per_tb, people,
+};
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use crate::PlanError;
-use crate::arithmetic::{COPY_INTERVALS, Subject, seconds, whole};
+use crate::arithmetic::{COPY_INTERVALS, Subject, whole};
 use crate::choice::{Choice, Frame, RemoteBackups, Resumption};
 use crate::design::{Design, Home, Shape, Standby, Timeouts, load_text};
 use crate::estate::{Application, Estate, Site};
@@ -113,8 +115,8 @@ impl Costs {
                 RemoteBackups::Immutable => immutable,
                 RemoteBackups::Mutable => 1.0,
             };
-        let days = seconds(subject.retention()) / 86_400.0;
-        let tb = application.data_tb + application.daily_change_tb * days;
+        let retention = subject.retention();
+        let tb = backup_size_tb(application.data_tb, application.daily_change_tb, retention);
 
         let mut fleet = self.0[index][&layout(choice, frame)];
         fleet.cost.object_storage = whole(copies * tb * object_storage_per_tb(&estate.prices));
@@ -164,21 +166,16 @@ fn prices_for(estate: &Estate, application: &Application, choice: &Choice) -> Pr
 
 /// The sites and the staff.
 pub(crate) fn of_frame(estate: &Estate, frame: &Frame) -> CostParts {
-    let PriceList { staff, facilities, .. } = &estate.prices;
-    let count = |holds: bool| f64::from(u8::from(holds));
-    let data_centres = 1.0
-        + count(frame.partner.is_some())
-        + count(frame.has_standbys && frame.remote != frame.partner);
+    let prices = &estate.prices;
+    let has_standby_site = frame.has_standbys && frame.remote != frame.partner;
+    let data_centres = 1 + usize::from(frame.partner.is_some()) + usize::from(has_standby_site);
     // One team runs all production clusters, and another all standbys.
-    let people = data_centres * staff.per_data_centre
-        + (1.0 + count(frame.has_standbys)) * staff.per_cluster
-        + count(frame.is_automatic) * staff.automatic_failover;
+    let teams = 1 + usize::from(frame.has_standbys);
+    let people = people(prices, data_centres, teams, frame.is_automatic);
 
     let mut parts = CostParts::default();
-    parts.staff = whole(people * staff.annual_cost);
-    parts.facilities = whole(
-        data_centres * facilities.data_centre + count(frame.has_witness()) * facilities.witness,
-    );
+    parts.staff = whole(people * prices.staff.annual_cost);
+    parts.facilities = whole(facility_cost(prices, data_centres, frame.has_witness().into()));
     parts
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::evaluate::{Inputs, Study};
 use super::{Assessment, CellAssessment};
-use crate::cost::object_storage_per_tb;
+use crate::pricing::object_storage_per_tb;
 use crate::recovery::FailureClass;
 use crate::volumes::seconds;
 use crate::year::annual_rate;

@@ -82,7 +82,7 @@ const ASSUMPTIONS: [(&str, Scale); 24] = [
     }),
     ("object-storage-price", |Inputs { prices, .. }, by| {
         prices.standby.object_storage_per_tb =
-            Some(by * crate::cost::object_storage_per_tb(prices));
+            Some(by * crate::pricing::object_storage_per_tb(prices));
     }),
     ("energy-price", |all, by| all.prices.energy.price_per_mwh *= by),
 ];
