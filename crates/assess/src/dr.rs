@@ -9,7 +9,7 @@ use hadr_campaign::internal::{Batch, add_untested_services, assess_study, untest
 use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::design::{
-    Design, Home, Operators, Shape, Standby, StandbyKind, Systems, Timeouts, load_text,
+    DesignParams, Home, Operators, Shape, Standby, StandbyKind, Systems, Timeouts, load_text,
 };
 use hadr_plan::estate::Configuration;
 use hadr_runner::objectives::Objectives;
@@ -168,7 +168,7 @@ pub(crate) fn study(
 }
 
 /// The layouts of [`DESIGNS`], whose remote site is in another region however near it is.
-fn layouts(systems: Systems, configuration: &Configuration, km: u64) -> [Design<'_>; 6] {
+fn layouts(systems: Systems, configuration: &Configuration, km: u64) -> [DesignParams<'_>; 6] {
     let metro_km = METRO_KM.min(km - 1);
     let standby =
         |kind, is_automatic, has_leases| Some(Standby { kind, km, is_automatic, has_leases });
@@ -180,7 +180,7 @@ fn layouts(systems: Systems, configuration: &Configuration, km: u64) -> [Design<
         (Home::Stretched { km: metro_km }, standby(StandbyKind::Warm, false, true), metro_km),
         (Home::ThreeRegions { km }, None, km),
     ];
-    layouts.map(|(home, standby, witness_km)| Design {
+    layouts.map(|(home, standby, witness_km)| DesignParams {
         shape: Shape { systems, home, standby, timeouts: Timeouts::Tuned },
         copy_interval: COPY_INTERVAL,
         witness_km,

@@ -108,9 +108,11 @@ fn is_witness(
 
 /// The storage servers of one cluster, given the number that its data `needs`.
 fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacity: f64) -> f64 {
-    let (mut by_site, mut by_region) = (BTreeMap::new(), BTreeMap::new());
+    let mut by_site = BTreeMap::new();
+    let mut by_region = BTreeMap::new();
     for member in members {
-        let (config, at) = (design.settings.config_of(member), site(design, member.host));
+        let config = design.settings.config_of(member);
+        let at = site(design, member.host);
         let nodes =
             rows(|facts| facts.scale_keys).find_map(|key| config.written(key)?.parse().ok());
         *by_site.entry(at).or_insert(0.0) += nodes.unwrap_or(1.0);
@@ -159,7 +161,8 @@ pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usiz
 
 /// The clusters that serve users only after a site failover.
 fn standby_groups(design: &Scenario) -> BTreeSet<String> {
-    let (mut first, mut later) = (BTreeSet::new(), BTreeSet::new());
+    let mut first = BTreeSet::new();
+    let mut later = BTreeSet::new();
     for process in design.topology.processes.iter().filter(|one| one.role == "site-failover") {
         let config = design.settings.config_of(process);
         let order = config.written("hadr.site-failover.nameservices").unwrap_or_default();
@@ -263,7 +266,8 @@ pub(crate) fn itemized_cost(
     prices: &PriceList,
     volumes: &Volumes,
 ) -> (AnnualCost, CostParts) {
-    let (cold, standbys) = (design.recovery().cold_standby, standby_groups(design));
+    let cold = design.recovery().cold_standby;
+    let standbys = standby_groups(design);
     let is_cold = |site: &usize| cold.is_some_and(|cold| cold.site == *site);
     let has_object_store = cold.is_some_and(|cold| cold.object_storage);
     let duty = |is_cold: bool, group: Option<&str>| match is_cold {
@@ -276,7 +280,9 @@ pub(crate) fn itemized_cost(
     let replicas = replicas.map_or(prices.data.replicas, |set: u16| set.into()).max(1.0);
 
     // Size each cluster by its data volume, not by the number of simulated DataNodes.
-    let (mut fleet, mut copies, mut staffed) = (Fleet::default(), 0.0, 0);
+    let mut fleet = Fleet::default();
+    let mut copies = 0.0;
+    let mut staffed = 0;
     let capacity_tb = prices.storage_server.capacity_tb.unwrap_or(1.0);
     let per_cluster = (replicas * volumes.stored_tb / capacity_tb).max(replicas).ceil();
     let storage = processes(design, &prices.storage_server);

@@ -14,7 +14,7 @@ use hadr_scenario::{Scenario, Vocabulary};
 use crate::PlanError;
 use crate::arithmetic::{COPY_INTERVALS, Subject, whole};
 use crate::choice::{Choice, Frame, RemoteBackups, Resumption};
-use crate::design::{Design, Home, Shape, Standby, Timeouts, load_text};
+use crate::design::{DesignParams, Home, Shape, Standby, Timeouts, load_text};
 use crate::estate::{Application, Estate, Site};
 
 /// The share of a data server's price that its disks take. A smaller standby still needs them all.
@@ -48,9 +48,13 @@ pub(crate) struct Fleet {
     pub(crate) cost: CostParts,
 }
 
-/// What determines a fleet: whether it is stretched, how it resumes, and whether it has
-/// automatic failover.
-type Layout = (bool, Resumption, bool);
+/// What determines a fleet.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Layout {
+    is_stretched: bool,
+    resumption: Resumption,
+    is_automatic: bool,
+}
 
 /// The fleet of each application in each layout.
 pub(crate) struct Costs(Vec<BTreeMap<Layout, Fleet>>);
@@ -60,6 +64,7 @@ impl Costs {
     pub(crate) fn of(estate: &Estate, vocabulary: &Vocabulary) -> Result<Costs, PlanError> {
         let mut scenarios = BTreeMap::new();
         Costs::with(estate, |application, choice, is_automatic| {
+            // The distances and the copy interval do not affect the price of the servers.
             let standby = choice.standby_kind().map(|kind| Standby {
                 kind,
                 km: 1_000,
@@ -71,7 +76,8 @@ impl Costs {
             let shape =
                 Shape { systems: application.systems, home, standby, timeouts: Timeouts::Default };
             if let Entry::Vacant(entry) = scenarios.entry(shape) {
-                let design = Design { settings: &[], ..estate.design(shape, COPY_INTERVALS[1]) };
+                let design =
+                    DesignParams { settings: &[], ..estate.design(shape, COPY_INTERVALS[1]) };
                 let is_cold = choice.resumption == Resumption::ColdSite;
                 let cold = if is_cold { "recovery.cold_standby = \"remote\"\n" } else { "" };
                 let text = cold.to_owned() + &design.text();
@@ -96,7 +102,7 @@ impl Costs {
                 for choice in Choice::all(application, frame) {
                     let layout = layout(&choice, frame);
                     if let Entry::Vacant(entry) = fleets.entry(layout) {
-                        entry.insert(fleet(application, &choice, layout.2)?);
+                        entry.insert(fleet(application, &choice, layout.is_automatic)?);
                     }
                 }
             }
@@ -109,29 +115,38 @@ impl Costs {
     pub(crate) fn of_application(&self, index: usize, subject: &Subject<'_>) -> Fleet {
         let Subject { estate, application, choice, frame } = subject;
         let immutable = 1.0 + estate.options.immutability_surcharge;
-        let copies = if choice.has_local_backups { immutable } else { 0.0 }
-            + match choice.remote_backups {
-                RemoteBackups::None => 0.0,
-                RemoteBackups::Immutable => immutable,
-                RemoteBackups::Mutable => 1.0,
-            };
+        let local = if choice.has_local_backups { immutable } else { 0.0 };
+        let remote = match choice.remote_backups {
+            RemoteBackups::None => 0.0,
+            RemoteBackups::Immutable => immutable,
+            RemoteBackups::Mutable => 1.0,
+        };
         let retention = subject.retention();
         let tb = backup_size_tb(application.data_tb, application.daily_change_tb, retention);
 
         let mut fleet = self.0[index][&layout(choice, frame)];
-        fleet.cost.object_storage = whole(copies * tb * object_storage_per_tb(&estate.prices));
+        fleet.cost.object_storage =
+            whole((local + remote) * tb * object_storage_per_tb(&estate.prices));
         fleet
     }
 }
 
 fn layout(choice: &Choice, frame: &Frame) -> Layout {
-    (choice.is_stretched, choice.resumption, frame.is_automatic && choice.is_replicated())
+    Layout {
+        is_stretched: choice.is_stretched,
+        resumption: choice.resumption,
+        // Without a running standby, there is nothing to fail over to automatically.
+        is_automatic: frame.is_automatic && choice.is_replicated(),
+    }
 }
 
 fn fleet(design: &Scenario, prices: &PriceList) -> Fleet {
     let (bill, parts) = itemized_cost(design, prices);
+    // The other items are shared between applications, or priced with the backups.
     let mut cost = CostParts::default();
-    (cost.servers, cost.energy, cost.on_demand) = (parts.servers, parts.energy, parts.on_demand);
+    cost.servers = parts.servers;
+    cost.energy = parts.energy;
+    cost.on_demand = parts.on_demand;
     Fleet { servers: bill.servers, cost }
 }
 
@@ -149,12 +164,14 @@ fn prices_for(estate: &Estate, application: &Application, choice: &Choice) -> Pr
     // The last factor keeps a rounding error from adding a server.
     prices.data.stored_tb = application.data_tb * factor / prices.data.replicas * (1.0 - 1e-12);
     prices.data.failover_capacity_percent = Some(100.0 * application.capacity_after_failover);
+    // Without HDFS, the brokers hold the application's volume.
     if !application.systems.has_namenodes() {
         prices.storage_server.roles = vec!["kafka-broker".to_owned()];
     }
 
     let share = DISK_SHARE + (1.0 - DISK_SHARE) * choice.standby_capacity(application);
     prices.standby.warm_percent = prices.standby.warm_percent.min(100.0 * share);
+    // Neither side is a standby, so the price of a warm standby does not scale it down.
     if choice.resumption == Resumption::ActiveActive {
         for server in [&mut prices.storage_server, &mut prices.tablet_server] {
             server.annual_cost *= share;
@@ -184,7 +201,8 @@ pub(crate) fn link_options(estate: &Estate, site: Option<usize>) -> Vec<(f64, u6
     let Some(site @ Site { link, .. }) = site.map(|site| &estate.sites[site]) else {
         return vec![(f64::INFINITY, 0)];
     };
-    let (facilities, existing) = (&estate.prices.facilities, link.map_or(0.0, |link| link.gbit_s));
+    let facilities = &estate.prices.facilities;
+    let existing = link.map_or(0.0, |link| link.gbit_s);
     let mut options = Vec::from_iter(link.map(|link| (link.gbit_s, 0)));
     if link.is_some_and(|link| !link.is_upgradable) {
         return options;

@@ -9,15 +9,16 @@ use crate::Disaster;
 use crate::arithmetic::{BACKUP_INTERVALS, COPY_INTERVALS, Restore, Route, Source, Subject};
 use crate::choice::{Candidate, REMOTE, RemoteBackups, Resumption};
 use crate::design::{
-    Design, REGION_KM, Setting, Shape, Timeouts, duration_text, required_settings, tuned_settings,
+    DesignParams, REGION_KM, Setting, Shape, Timeouts, duration_text, required_settings,
+    tuned_settings,
 };
 use crate::estate::{Estate, Measure, Targets};
 use crate::lessons::{Evidence, Lessons};
 use crate::search::load;
 
 impl Estate {
-    pub(crate) fn design(&self, shape: Shape, copy_interval: SimDuration) -> Design<'_> {
-        Design {
+    pub(crate) fn design(&self, shape: Shape, copy_interval: SimDuration) -> DesignParams<'_> {
+        DesignParams {
             shape,
             copy_interval,
             witness_km: self.options.witness_km,
@@ -123,7 +124,8 @@ impl<'a> Context<'a, '_> {
         intervals: &[SimDuration],
     ) -> SimDuration {
         let subject = &self.subjects[at];
-        let (known, routes) = (lessons.about(subject.shape(), Evidence::All), self.routes(at));
+        let known = lessons.about(subject.shape(), Evidence::All);
+        let routes = self.routes(at);
         let meets = |interval: &&SimDuration| {
             routes.iter().all(|(disaster, route)| {
                 let limit = self.targets[at].limit(Measure::Rpo, disaster.class());
@@ -132,7 +134,8 @@ impl<'a> Context<'a, '_> {
                 source.is_none_or(|source| Some(source.age(**interval, self.load)) <= allowance)
             })
         };
-        *intervals.iter().find(meets).unwrap_or(&intervals[intervals.len() - 1])
+        let shortest = &intervals[intervals.len() - 1];
+        *intervals.iter().find(meets).unwrap_or(shortest)
     }
 
     fn restore_time(&self, at: usize, restore: Restore, link_gbit_s: f64) -> SimDuration {
@@ -182,18 +185,21 @@ impl<'a> Context<'a, '_> {
         let backup_site = match remote.filter(|_| choice.has_remote_backups()) {
             _ if is_at_partner => "partner",
             _ if design.shape.standby.is_some() => "remote",
+            // A site that only keeps backups is in the scenario if the region's loss must hit it.
             Some(site) if site.is_in_home_region() => {
                 design.backup_site_km = Some(site.km);
                 "remote"
             }
             Some(_) | None => "off-site",
         };
+
+        // Tuned timeouts replace the user's own values of the same keys.
         let tuned =
             if frame.timeouts == Timeouts::Tuned { tuned_settings(&design) } else { Vec::new() };
         let mut settings = design.settings.to_vec();
         settings.retain(|own| tuned.iter().all(|it| it.key != own.key));
 
-        let design = Design { settings: &settings, ..design };
+        let design = DesignParams { settings: &settings, ..design };
 
         let mut part = Part {
             subject,
@@ -236,6 +242,7 @@ impl<'a> Context<'a, '_> {
 
         let link_gbit_s = self.scenario_link(&part.subject);
         let queued = restore.map_or(zero, |restore| self.restored_after(at, restore));
+        // The application's own scenario already shows this much of the queue.
         let alone = restore.map_or(zero, |restore| self.restore_time(at, restore, link_gbit_s));
         let interval = match source {
             Source::Production | Source::Streams | Source::CopyJobs => part.copy_interval,
@@ -244,6 +251,7 @@ impl<'a> Context<'a, '_> {
             Source::RemoteBackups => part.remote_interval,
         };
         let rpo = source.age(interval, self.load);
+        // It also shows the lag that its own changes cause.
         let own_load = part.subject.mean_link_use()[REMOTE] / link_gbit_s;
         Computed {
             disaster,
@@ -293,23 +301,21 @@ impl<'a> Context<'a, '_> {
         }
 
         let is_immutable = choice.remote_backups == RemoteBackups::Immutable;
-        let backups = [
-            choice.has_local_backups.then_some(("main", part.local_interval, true)),
-            choice.has_remote_backups().then_some((
-                backup_site,
-                part.remote_interval,
-                is_immutable,
-            )),
-        ];
-        let lines = String::from_iter(backups.into_iter().flatten().map(
-            |(site, interval, is_immutable)| {
-                let [interval, retention] = [interval, subject.retention()].map(duration_text);
-                format!(
-                    "    {{ site = {site:?}, interval = {interval:?}, retention = {retention:?}, \
+        let retention = duration_text(subject.retention());
+        let line = |site: &str, interval, is_immutable: bool| {
+            let interval = duration_text(interval);
+            format!(
+                "    {{ site = {site:?}, interval = {interval:?}, retention = {retention:?}, \
                  immutable = {is_immutable} }},\n"
-                )
-            },
-        ));
+            )
+        };
+        let mut lines = String::new();
+        if choice.has_local_backups {
+            lines += &line("main", part.local_interval, true);
+        }
+        if choice.has_remote_backups() {
+            lines += &line(backup_site, part.remote_interval, is_immutable);
+        }
         if lines.is_empty() { fields } else { format!("{fields}backup = [\n{lines}]\n") }
     }
 }

@@ -38,18 +38,17 @@ fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> Servic
     let is_observed = measure.worst.is_some() && !measure.rto.censored();
     let worst = *measure.worst.get_or_insert(measure.outages.len());
     if worst == measure.outages.len() {
-        let (at, (ended_by, failed_by, slowest_by, first_good)) =
-            (disaster_at(record), Default::default());
-        let (onset, from, to) = (at, at, at);
+        // No request has failed, so the outage begins with the disaster.
+        let at = disaster_at(record);
         measure.outages.push(Outage {
-            onset,
-            from,
-            to,
+            onset: at,
+            from: at,
+            to: at,
             rto,
-            ended_by,
-            failed_by,
-            slowest_by,
-            first_good,
+            ended_by: None,
+            failed_by: None,
+            slowest_by: None,
+            first_good: None,
         });
     }
 
@@ -68,7 +67,7 @@ fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> Servic
     } else {
         outage.from = outage.onset;
         // Earlier outages from the same fault lie within this one.
-        let (from, to) = (outage.from, outage.to);
+        let Outage { from, to, .. } = *outage;
         let apart = measure.outages.iter().filter(|other| other.to <= from || to <= other.from);
         let lengths = apart.map(|other| elapsed(other.from, other.to));
         measure.unavailable = lengths.fold(length, SimDuration::saturating_add).max(rto.span());
@@ -89,16 +88,20 @@ fn set_downtime(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
     let end = worst.from + rto.span().saturating_sub(others);
     // Later interruptions move too, so that they stay disjoint.
     let delay = elapsed(worst.to, end);
-    (worst.to, worst.is_open) = (end, rto.censored());
+    worst.to = end;
+    worst.is_open = rto.censored();
     for interruption in later {
-        (interruption.from, interruption.to) = (interruption.from + delay, interruption.to + delay);
+        interruption.from = interruption.from + delay;
+        interruption.to = interruption.to + delay;
     }
 }
 
 /// Gives the service at `index` the RTO `own`, and `at_level` at the service level.
 fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
-    let (service, fault_at) = (&record.services[index], disaster_at(record));
-    let (name, measure) = (service.name.clone(), measure_with(record, service, own));
+    let service = &record.services[index];
+    let fault_at = disaster_at(record);
+    let name = service.name.clone();
+    let measure = measure_with(record, service, own);
     record.services[index].measure = measure;
     if let Some((level, rto)) = evidence_mut(record).services.get_mut(&name).zip(as_rto(at_level)) {
         set_downtime(level, rto, fault_at);
@@ -132,7 +135,8 @@ impl RecoveryModel {
                 estimate.filter(|estimate| estimate.rpo != Figure::PERMANENT)
             }))
         };
-        let (restated, restored) = (record.at_service_level(), self.restored_estimates(record));
+        let restated = record.at_service_level();
+        let restored = self.restored_estimates(record);
         let both = recovered(record).into_iter().zip(recovered(&restated));
         for (index, (own, at_level)) in both.enumerate() {
             let rto = |estimate: &Option<Estimate>| {
@@ -155,7 +159,8 @@ impl RecoveryModel {
                 set_level_phases(level, phases.collect());
             }
 
-            let (service, Some(estimate)) = (&mut record.services[index], own) else { continue };
+            let Some(estimate) = own else { continue };
+            let service = &mut record.services[index];
             service.phases.extend(computed_phases(Some(&estimate)));
             if let Some(rpo) = service.measure.loss.as_mut().and_then(|loss| loss.rpo.as_mut()) {
                 let phases = estimate.rpo_phases.iter();
@@ -165,7 +170,8 @@ impl RecoveryModel {
             if estimate.rpo == Figure::UNBOUNDED
                 && let Some(loss) = &mut service.measure.loss
             {
-                (loss.rpo, loss.rpo_at_least) = (Some(self.volumes.history()), true);
+                loss.rpo = Some(self.volumes.history());
+                loss.rpo_at_least = true;
             }
         }
 
@@ -206,7 +212,8 @@ impl RecoveryModel {
     /// [Extends](Self::extend) a single run, and checks the objectives on statistics and on write
     /// latency.
     pub fn conclude(&self, scenario: &Scenario, simulated: &Record, registry: &Registry) -> Record {
-        let (mut record, objectives) = (simulated.clone(), Objectives::by(scenario));
+        let mut record = simulated.clone();
+        let objectives = Objectives::by(scenario);
         self.extend(&mut record, &objectives);
         let mut results = vec![objectives.of_sample(std::slice::from_ref(&record))];
         if scenario.objectives.iter().any(|objective| objective.is_write_latency()) {
@@ -245,7 +252,8 @@ impl RecoveryModel {
             let service = &mut record.services[index];
             if let Some(loss) = service.measure.loss.as_mut().filter(|_| rpo != Figure::UNKNOWN) {
                 loss.rpo = Some(rpo.s.map_or(self.volumes.history(), |rpo| rpo.0));
-                (loss.later, loss.rpo_at_least) = (SimDuration::ZERO, rpo.s.is_none());
+                loss.later = SimDuration::ZERO;
+                loss.rpo_at_least = rpo.s.is_none();
             }
         }
         for (index, estimate) in restored {

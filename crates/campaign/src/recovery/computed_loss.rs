@@ -12,19 +12,20 @@ impl RecoveryModel {
     /// Gives the service at `index` the RPO of its [restore](Self::restored_estimate).
     pub(super) fn set_computed_loss(&self, record: &mut Record, index: usize, found: &Estimate) {
         let is_damaged = self.is_damaged(record, &record.services[index]);
-        let before = disaster_at(record).since_start();
-        let (length, measure) =
-            (record.ended_at.since_start(), &mut record.services[index].measure);
+        let before_disaster = disaster_at(record).since_start();
+        let length = record.ended_at.since_start();
+        let measure = &mut record.services[index].measure;
         if let Some(loss) = &mut measure.loss {
             let rpo = found.rpo.s.map_or(self.volumes.history(), |rpo| rpo.0);
             let is_known = found.rpo != Figure::UNKNOWN;
             loss.rpo = is_known.then_some(rpo);
-            (loss.later, loss.rpo_at_least) =
-                (SimDuration::ZERO, is_known && found.rpo.s.is_none());
+            loss.later = SimDuration::ZERO;
+            loss.rpo_at_least = is_known && found.rpo.s.is_none();
 
             // The audit has found every write or none, so the run's rate gives the number.
             let window = rpo.saturating_add(self.failure.detection_delay.unwrap_or_default());
-            let [lost_ms, all_ms] = [window.min(before), length].map(|it| it.as_millis().max(1));
+            let [lost_ms, all_ms] =
+                [window.min(before_disaster), length].map(|it| it.as_millis().max(1));
             if is_known {
                 loss.lost_ops = measure.acked.saturating_mul(lost_ms).div_ceil(all_ms);
             }
@@ -36,7 +37,8 @@ impl RecoveryModel {
 
     /// Keeps a run from passing because its servers still have the data.
     fn report_damage(&self, record: &mut Record, found: &Estimate) {
-        let (name, at) = (&found.service, self.damaged_at(record).unwrap_or(record.ended_at));
+        let name = &found.service;
+        let at = self.damaged_at(record).unwrap_or(record.ended_at);
         let claim = match found.rpo {
             Figure::NO_WRITES => return,
             Figure::UNKNOWN => {
@@ -61,7 +63,8 @@ pub(super) fn leave_unrecovered(record: &mut Record, index: usize) {
         outage.rto = Rto::LongerThan(outage.rto.span());
     }
 
-    let (name, end) = (service.name.clone(), record.ended_at);
+    let name = service.name.clone();
+    let end = record.ended_at;
     if let Some(level) = evidence_mut(record).services.get_mut(&name) {
         let from = level.interruptions.last().map_or(end, |last| last.to);
         level.add_partial_outage(from, end.max(from), true);

@@ -7,7 +7,7 @@ use hadr_faults::{Fault, Kind};
 use hadr_runner::record::{FaultRecord, Record, ServiceRecord};
 use hadr_scenario::model::ProcessSpec;
 
-use super::failure::Failure;
+use super::failure::DisasterEffects;
 use super::stores::{Cluster, DATABASE, Finder, HDFS, Schedule, Store};
 use super::{Figure, RecoveryModel, elapsed, switched_at};
 
@@ -54,12 +54,19 @@ impl Survival {
 }
 
 /// The first standby that the disaster spares.
-pub(super) fn failover_target<'a>(store: &'a Store, failure: &Failure) -> Option<&'a Cluster> {
+pub(super) fn failover_target<'a>(
+    store: &'a Store,
+    failure: &DisasterEffects,
+) -> Option<&'a Cluster> {
     store.standbys.iter().find(|standby| !standby.is_lost(|holder| failure.hits(holder)))
 }
 
 /// The schedule of the copy that takes over from the failed part of `store`.
-fn remote_schedule(store: &Store, finder: Finder<'_>, failure: &Failure) -> Option<Schedule> {
+fn remote_schedule(
+    store: &Store,
+    finder: Finder<'_>,
+    failure: &DisasterEffects,
+) -> Option<Schedule> {
     if store.system == DATABASE {
         let replicas = store.home().holders().filter(|it| it.role == DATABASE && !failure.hits(it));
         let dumps = replicas.map(|replica| finder.duration(replica, "hadr.database.copied-each"));
@@ -77,9 +84,10 @@ fn remote_schedule(store: &Store, finder: Finder<'_>, failure: &Failure) -> Opti
 }
 
 impl Copies {
-    pub(super) fn of(service: &str, finder: Finder<'_>, failure: &Failure) -> Copies {
+    pub(super) fn of(service: &str, finder: Finder<'_>, failure: &DisasterEffects) -> Copies {
         let design = finder.design;
-        let (mut stores, mut groups) = (Vec::new(), BTreeSet::new());
+        let mut stores = Vec::new();
+        let mut groups = BTreeSet::new();
         for client in &design.topology.processes {
             let is_own = client.load.is_some_and(|load| design.loads[load].service == service);
             if is_own && groups.insert(&client.group) {
@@ -109,18 +117,21 @@ impl Copies {
             DATABASE => finder.of_role("secondary-namenode").collect(),
             _ => own("secondary-namenode"),
         };
+        // Any non-zero digit makes the interval positive, whatever its unit.
         let keeps_trash = |namenode: &&ProcessSpec| {
             finder.setting(namenode, "fs.trash.interval").contains(|it| matches!(it, '1'..='9'))
         };
         let spared = first.clusters[1..].iter().filter(|it| !it.is_lost(|one| failure.hits(one)));
         let policies = spared.flat_map(|it| finder.serving("snapshot-policy", it.group.as_deref()));
+        let remote_snapshot = shortest(policies.collect(), "hadr.snapshot-policy.interval");
+        let own_snapshot = shortest(own("snapshot-policy"), "hadr.snapshot-policy.interval");
+
         Copies {
-            has_remote_snapshots: shortest(policies.collect(), "hadr.snapshot-policy.interval")
-                .is_some(),
+            has_remote_snapshots: remote_snapshot.is_some(),
             remote: written.filter_map(|store| remote_schedule(store, finder, failure)).max(),
             is_bulk: first.system != DATABASE,
-            snapshot: shortest(own("snapshot-policy"), "hadr.snapshot-policy.interval")
-                .filter(|_| first.data == HDFS),
+            // An HDFS snapshot holds no usable HBase table.
+            snapshot: own_snapshot.filter(|_| first.data == HDFS),
             checkpoint: shortest(secondaries, "dfs.namenode.checkpoint.period"),
             has_trash: own("namenode").iter().any(keeps_trash),
             empty_standby,
@@ -192,7 +203,7 @@ impl RecoveryModel {
         };
 
         let of_store = |store: &Store| {
-            self.audited(record, store).max(match store.clusters.iter().position(survives) {
+            let by_cluster = match store.clusters.iter().position(survives) {
                 Some(0) => Survival::Home,
                 _ if !store.has_data => Survival::Home,
                 Some(_) if self.is_deleted_from_mirror(record, service, last) => {
@@ -200,7 +211,8 @@ impl RecoveryModel {
                 }
                 Some(_) => Survival::Mirror,
                 None => Survival::NOTHING,
-            })
+            };
+            by_cluster.max(self.audited(record, store))
         };
         stores.map(|store| (store, of_store(store))).collect()
     }
@@ -228,9 +240,11 @@ impl RecoveryModel {
         let copies = self.copies_of(service);
         let Some(deleted_at) = self.deleted_at(record, service) else { return false };
         let was_copied = match service.measure.loss.filter(|loss| loss.rpo.is_some()) {
+            // After a failover, the clients' audit has read the mirror itself.
             Some(loss) if switched_at(record).is_some() && self.was_due(copies.remote) => {
                 loss.rpo_at_least
             }
+            // The files were put back, so later copies have them again.
             _ if self.failure.restores_files => false,
             _ => copies
                 .remote

@@ -17,7 +17,8 @@ impl RecoveryModel {
         service: &ServiceRecord,
         survival: Survival,
     ) -> Option<String> {
-        let (name, stranded) = (&service.name, &self.repairs(record).stranded);
+        let name = &service.name;
+        let stranded = &self.repairs(record).stranded;
         // A service that uses only the namespace misses no blocks.
         let stores = self.copies_of(service).stores.iter();
         let mut needed =
@@ -49,7 +50,8 @@ impl RecoveryModel {
 
     /// Snapshots and the trash expire, so the result depends on when an operator turns to them.
     pub(super) fn missing_restore(&self, service: &ServiceRecord) -> Option<String> {
-        let (deletion, copies) = (self.failure.deletion?, self.copies_of(service));
+        let deletion = self.failure.deletion?;
+        let copies = self.copies_of(service);
         let is_kept = copies.snapshot.is_some() || deletion.uses_trash(copies.has_trash);
         (is_kept && !self.failure.restores_files && self.has_missed_files(service)).then(|| {
             format!(

@@ -61,9 +61,9 @@ impl Deletion {
     }
 }
 
-/// One disaster in one design.
+/// What one disaster stops, destroys and deletes in one design.
 #[derive(Clone, Debug)]
-pub(crate) struct Failure {
+pub(crate) struct DisasterEffects {
     pub(crate) class: FailureClass,
     /// The extent of the hardware that never returns.
     pub(super) lost: Option<FailureClass>,
@@ -173,13 +173,16 @@ fn whole_sites(design: &Scenario, faults: &[&Fault]) -> BTreeSet<usize> {
     if !extent(design, faults).is_some_and(FailureClass::is_site_level) {
         return BTreeSet::new();
     }
-    let (topology, hosts) = (&design.topology, hosts(design, faults));
+    let topology = &design.topology;
+    let hosts = hosts(design, faults);
+
     let is_covered = |index: usize| {
         let daemons = topology.processes.iter().filter(|process| process.load.is_none());
         let mut own =
             daemons.filter(|it| topology.racks[topology.hosts[it.host].rack].site == index);
         own.clone().next().is_some() && own.all(|process| hosts.contains(&process.host))
     };
+    // A site without servers, such as one that only keeps backups, is hit only by name.
     let is_named = |index: usize, fault: &Fault| {
         let site = &topology.sites[index];
         let group = location(fault);
@@ -191,6 +194,7 @@ fn whole_sites(design: &Scenario, faults: &[&Fault]) -> BTreeSet<usize> {
             || matches!(group, Group::Region(name) if site.region == *name)
             || matches!(group, Group::RegionOf(name) if in_region_of(name))
     };
+
     let is_hit = |at: &usize| is_covered(*at) || faults.iter().any(|fault| is_named(*at, fault));
     (0..topology.sites.len()).filter(is_hit).collect()
 }
@@ -214,17 +218,20 @@ fn extent(design: &Scenario, faults: &[&Fault]) -> Option<FailureClass> {
     if targets.len() == 1 && matches!(targets.first()?, Group::Rack(_) | Group::Host(_)) {
         return Some(named);
     }
-    let (topology, hosts) = (&design.topology, hosts(design, faults));
+
+    let topology = &design.topology;
+    let hosts = hosts(design, faults);
     let sites = |has_failed: bool| -> BTreeSet<usize> {
         let daemons = topology.processes.iter().filter(|process| process.load.is_none());
         let matching = daemons.filter(|process| hosts.contains(&process.host) == has_failed);
         matching.map(|process| topology.racks[topology.hosts[process.host].rack].site).collect()
     };
-    Some(named.max(match sites(true).difference(&sites(false)).count() {
+    let covered = match sites(true).difference(&sites(false)).count() {
         0 => FailureClass::Host,
         1 => FailureClass::Site,
         _ => FailureClass::Region,
-    }))
+    };
+    Some(named.max(covered))
 }
 
 pub(crate) fn detection_delay(design: &Scenario, faults: &[Fault]) -> Option<SimDuration> {
@@ -234,24 +241,29 @@ pub(crate) fn detection_delay(design: &Scenario, faults: &[Fault]) -> Option<Sim
     }
 }
 
-impl Failure {
+impl DisasterEffects {
     /// Whether the process is in a location that stops or is cut off.
     pub(super) fn hits(&self, process: &ProcessSpec) -> bool {
         self.affected.contains(&process.host)
     }
 
-    pub(crate) fn of(design: &Scenario, faults: &[Fault]) -> Failure {
+    pub(crate) fn of(design: &Scenario, faults: &[Fault]) -> DisasterEffects {
         let select = |matches: fn(&Fault) -> bool| {
             Vec::from_iter(faults.iter().filter(|fault| !fault.is_setup() && matches(fault)))
         };
         let has = |matches| !select(matches).is_empty();
+
         let deletes = has(erases_data);
         let stopped = extent(design, &select(|fault| stops_work(&fault.kind)));
         let isolated = extent(design, &select(|fault| fault.kind == Kind::Silence));
+        // One silent host is a host failure. A degradation of the whole network is only the
+        // background to another fault, if there is one.
         let is_partition = Some(FailureClass::Host) < isolated
             || has(|fault| is_network(&fault.kind) && !fault.is_background())
             || stopped.is_none() && has(|fault| is_network(&fault.kind));
         let damage = faults.iter().find_map(DataDamage::of);
+        // The order matters: lost data outweighs any outage, and the loss of a rack or site
+        // outweighs the mistakes and partitions that accompany it.
         let class = match stopped {
             _ if deletes || damage.is_some() => FailureClass::Logical,
             Some(class) if class != FailureClass::Host => class,
@@ -261,28 +273,31 @@ impl Failure {
             None if has(|fault| matches!(fault.kind, Kind::Restore(_))) => FailureClass::Logical,
             _ => FailureClass::Host,
         };
+
         let permanent = select(|fault| {
             is_lasting(fault) && matches!(fault.kind, Kind::PowerLoss | Kind::DiskWipe { .. })
         });
         let lost = extent(design, &permanent);
         let mut destroyed =
             hosts(design, &select(|fault| fault.kind == Kind::DiskWipe { files: None }));
+        // A host or rack that loses power for good keeps its disks. A site is destroyed.
         let mut lost_with_site = BTreeSet::new();
         if lost.is_some_and(FailureClass::is_site_level) {
             lost_with_site = hosts(design, &permanent);
         }
         destroyed.extend(&lost_with_site);
 
+        let lasting = select(|fault| is_lasting(fault) && !fault.is_background());
         let (hardware, others): (Vec<_>, Vec<_>) =
-            select(|it| is_lasting(it) && !it.is_background())
-                .into_iter()
-                .partition(|fault| is_hardware(fault, class));
+            lasting.into_iter().partition(|fault| is_hardware(fault, class));
+        // A deletion through the API bypasses the trash, so it decides if there are both.
         let deletion = match has(|fault| runs_command(fault, &["hdfs-delete-written"])) {
             true => Some(Deletion::Api),
             false => {
                 has(|it| runs_command(it, &["hdfs-dfs-rm-written"])).then_some(Deletion::Shell)
             }
         };
+
         let ends = faults.iter().map(|fault| {
             let start = fault.when.after + fault.when.within;
             match &fault.until {
@@ -292,7 +307,7 @@ impl Failure {
             }
         });
         let failing = select(|fault| stops_work(&fault.kind) || cuts_off(fault));
-        Failure {
+        DisasterEffects {
             class,
             lost,
             // A site whose disks are only slow or full is not rebuilt.

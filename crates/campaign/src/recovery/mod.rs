@@ -40,7 +40,7 @@ use serde::Serialize;
 
 pub use self::basis::LabelledPhase;
 use self::copies::Copies;
-use self::failure::Failure;
+use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
 pub(crate) use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, Seconds};
@@ -52,7 +52,7 @@ use crate::volumes::Volumes;
 /// The recovery arithmetic of one design under one disaster.
 #[derive(Clone, Debug)]
 pub struct RecoveryModel {
-    pub(crate) failure: Failure,
+    pub(crate) failure: DisasterEffects,
     pub(crate) volumes: Volumes,
     pub(crate) times: Recovery,
     /// By service.
@@ -171,7 +171,8 @@ impl RecoveryModel {
         prices: &PriceList,
         registry: &Registry,
     ) -> RecoveryModel {
-        let (failure, finder) = (Failure::of(design, faults), Finder { design, registry });
+        let failure = DisasterEffects::of(design, faults);
+        let finder = Finder { design, registry };
         let services = design.loads.iter().map(|load| &load.service);
         let copies = services.map(|name| (name.clone(), Copies::of(name, finder, &failure)));
         let sole_namenodes = finder.of_role("namenode").filter_map(|namenode| {
@@ -184,7 +185,8 @@ impl RecoveryModel {
             })
         });
 
-        let (copies, topology) = (BTreeMap::from_iter(copies), &design.topology);
+        let copies = BTreeMap::from_iter(copies);
+        let topology = &design.topology;
         let data_sites = crate::cost::data_sites(design, prices);
         let stores = copies.values().flat_map(|copies| &copies.stores);
         let loses_serving_site = stores.flat_map(Store::serving).any(|holder| {
@@ -219,7 +221,8 @@ impl RecoveryModel {
         let enough = scenario.run.horizon + horizon::AUTOMATIC.scaled(1, 2);
         let is_cut_short = Some(enough) < model.longer_horizon(scenario, record);
 
-        let (registry, cache) = (Arc::new(registry.clone()), RunCache::default());
+        let registry = Arc::new(registry.clone());
+        let cache = RunCache::default();
         let mut trials = Trials::new(&model, scenario, &registry, &cache);
         let mut record = record.clone();
         trials.audit_lost_site(std::slice::from_mut(&mut record));
@@ -260,10 +263,12 @@ impl RecoveryModel {
             // More evidence could not make the loss of all copies any better.
             match record.missing_evidence(service).filter(|_| estimate.rpo != Figure::PERMANENT) {
                 None => estimate,
-                unknown_because => {
-                    let (rto, rto_phases) = (Figure::UNKNOWN, Vec::new());
-                    Estimate { rto, rto_phases, unknown_because, ..estimate }
-                }
+                unknown_because => Estimate {
+                    rto: Figure::UNKNOWN,
+                    rto_phases: Vec::new(),
+                    unknown_because,
+                    ..estimate
+                },
             }
         };
         record.services.iter().map(estimate).collect()

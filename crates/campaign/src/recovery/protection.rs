@@ -47,11 +47,11 @@ impl RecoveryModel {
             Some(healed) => elapsed(disaster_at(record), healed),
             None => return Some(Figure::UNKNOWN),
         };
-        let transfer =
-            self.volumes.resynchronisation(failure.destroyed.is_empty().then_some(absence));
-        Some(
-            transfer
-                .map_or(Figure::UNBOUNDED, |time| Figure::bounded(absence.saturating_add(time))),
-        )
+        // A site that keeps its disks needs only the changes that it has missed.
+        let missed = failure.destroyed.is_empty().then_some(absence);
+        let Some(transfer) = self.volumes.resynchronisation(missed) else {
+            return Some(Figure::UNBOUNDED);
+        };
+        Some(Figure::bounded(absence.saturating_add(transfer)))
     }
 }

@@ -77,8 +77,8 @@ impl RecoveryModel {
             }
         }
 
-        let start = elapsed(plan_zero(scenario, record), at)
-            + if remedy.replaces_hardware { BOOT } else { STEP };
+        let lead_time = if remedy.replaces_hardware { BOOT } else { STEP };
+        let start = elapsed(plan_zero(scenario, record), at) + lead_time;
         let mut add = |delay: SimDuration, kind, of, until| {
             faults.push(Fault {
                 name: format!("repair-{}", faults.len()),
@@ -89,6 +89,8 @@ impl RecoveryModel {
                 give_up: SimDuration::ZERO,
             });
         };
+
+        // A checkpoint can only be restored onto a host that runs.
         let has_host = remedy.replaces_hardware || self.failure.lost.is_none();
         if let Some(lost) = self.lost_namenode(record).filter(|_| has_host) {
             let checkpoint = Backup::Of(Group::Process(lost.secondary.clone()));
@@ -99,6 +101,7 @@ impl RecoveryModel {
                 End::Act,
             );
         }
+
         let servers = scenario.topology.processes.iter().filter(|process| process.load.is_none());
         let roles = BTreeSet::from_iter(servers.map(|process| &process.role));
         for role in roles.into_iter().filter(|role| is_daemon(role)) {
@@ -112,6 +115,8 @@ impl RecoveryModel {
                 End::After(SUPERVISION),
             );
         }
+
+        // Restarted servers come up as standbys, so the design's own promotion is repeated.
         for promotion in scenario.faults.iter().filter(|fault| is_manual_promotion(fault)) {
             add(STEP.times(9), promotion.kind.clone(), promotion.target.of.clone(), End::Act);
         }

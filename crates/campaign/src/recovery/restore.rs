@@ -79,17 +79,20 @@ impl RecoveryModel {
         // Only the clients' audit shows that a deletion has left no copy.
         let is_deleted =
             !worst.is_destroyed() && self.rpo(record, service, worst).0 == Figure::PERMANENT;
-        let (mut points, mut is_into_standby, mut kept) = (Vec::new(), false, Vec::new());
+
+        let mut points = Vec::new();
+        let mut is_into_standby = false;
+        let mut kept = Vec::new();
         for (index, (store, survival)) in survivals.into_iter().enumerate() {
             let standby = self.empty_standby(record, store);
+            // The service writes to its first store, so only there can its audit show a deletion.
+            let is_deleted = is_deleted && index == 0;
             let ppm = match survival {
                 _ if !store.has_data => continue,
                 _ if is_damaged || standby.is_some() => ALL_PPM,
                 Survival::Destroyed { ppm } => ppm,
-                _ if index == 0 && is_deleted && self.failure.deletion.is_some() => {
-                    self.volumes.deleted_ppm()
-                }
-                _ if index == 0 && is_deleted => ALL_PPM,
+                _ if is_deleted && self.failure.deletion.is_some() => self.volumes.deleted_ppm(),
+                _ if is_deleted => ALL_PPM,
                 Survival::Home | Survival::Mirror => {
                     kept.push((index, survival));
                     continue;
@@ -160,7 +163,8 @@ impl RecoveryModel {
     fn too_small(&self, restore: &Restore) -> Option<String> {
         let mut used = restore.points.iter().filter_map(|point| point.backup);
         let claims_all = used.any(|index| self.volumes.backups[index].policy.systems.is_empty());
-        let (held, all) = (self.volumes.backed_up_tb(), self.volumes.stored_tb);
+        let held = self.volumes.backed_up_tb();
+        let all = self.volumes.stored_tb;
         (claims_all && held < all).then(|| {
             format!(
                 "the backups hold {held} of {all} TB; correct their stored_tb or that of [data]"
@@ -173,7 +177,8 @@ impl RecoveryModel {
         record: &Record,
         service: &ServiceRecord,
     ) -> (Result<Phases, String>, Result<(Figure, Phases), String>) {
-        let (name, copies) = (&service.name, self.copies_of(service));
+        let name = &service.name;
+        let copies = self.copies_of(service);
         if let Some(job) = self.undescribed_backup(service) {
             let reason = format!(
                 "{job} may hold the data of {name}, but its retention is unknown; describe it in a \
@@ -211,6 +216,7 @@ impl RecoveryModel {
         if !writes(service) {
             return Ok((Figure::NO_WRITES, Vec::new()));
         }
+        // The simulated failover could not have happened, so its loss says nothing.
         if self.fails_over_too_soon(record) && restore.is_into_standby {
             let doubt = self.doubt(record, service, Survival::Home);
             return doubt.map_or(Ok((Figure::UNKNOWN, Vec::new())), Err);
@@ -256,6 +262,7 @@ impl RecoveryModel {
         let Some(mut phases) = self.until_served(record, service, onset) else {
             return Err(self.not_repaired(record, service));
         };
+        // The stores are filled side by side, so the slowest one counts.
         if let Some(own) = self.standby_restore().filter(|_| restore.uses_mirror) {
             fill.s = fill.s.max(own.s);
         }

@@ -76,6 +76,7 @@ impl RecoveryModel {
             }
         };
 
+        // Even the oldest write is lost. If a copy should have existed, the erasure reached it.
         let was_copy_due = self.was_due(schedule);
         let is_erased = self.failure.erases && survival != Survival::Mirror
             || !record.destroyed_data().is_empty();
@@ -97,6 +98,7 @@ impl RecoveryModel {
             false => loss.span().max(SimDuration::from_millis(loss.lost_ops.min(1))),
         };
         match schedule {
+            // The run has already lost more than a cycle, so something did hold up the copy.
             Some(schedule) if is_bound && schedule.cycle() < simulated => {
                 (Figure::UNKNOWN, Vec::new())
             }

@@ -30,7 +30,8 @@ impl RecoveryModel {
         survival: Survival,
         rpo: Figure,
     ) -> Result<(Figure, Phases), String> {
-        let (measure, switched) = (&service.measure, switched_at(record));
+        let measure = &service.measure;
+        let switched = switched_at(record);
         let outage = worst_outage(measure).filter(|_| !measure.rto.span().is_zero());
         let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
 
@@ -49,6 +50,7 @@ impl RecoveryModel {
                 "{name} fails over to {standby}, but nothing copies its data there"
             ));
         }
+
         let restore = || {
             let restore = PhaseKind::Restore.lasting(self.volumes.restore_from_mirror());
             self.rebuild(record, onset, restore)
@@ -56,20 +58,25 @@ impl RecoveryModel {
 
         let mut phases = match self.until_served(record, service, onset) {
             Some(phases) => phases,
+            // No failover leads to the mirror, so its data must be copied back. A run that was cut
+            // short might still have failed over.
             None if survival == Survival::Mirror && !self.is_cut_short => {
                 return Ok(summed(restore()));
             }
             None => return Err(self.not_repaired(record, service)),
         };
+        // The servers are back, but with erased disks.
         if survival == Survival::Mirror && switched.is_none() && self.failure.erases {
             return Ok(summed(restore()));
         }
 
+        // The simulated standby is already running, whereas a cold one must first be set up.
         if switched.is_some() && outage.is_some() {
             let fill = self.standby_restore().filter(|_| self.copies_of(service).has_data());
             phases.extend(self.cold_start(record, onset, total(&phases), fill));
         }
         phases.extend(self.undeletion(service, rpo));
+        // An outage can fall between two requests, so none is proven to be zero.
         if outage.is_none() && total(&phases).is_zero() {
             let s = Some(Seconds(resolution(measure)));
             return Ok((Figure { kind: FigureKind::Below, s }, Vec::new()));
@@ -203,6 +210,7 @@ impl RecoveryModel {
         let mut phases = vec![PhaseKind::Provisioning.lasting(self.times.provision)];
         phases.extend(fill);
 
+        // The clients return to the main site if it is back before the standby is ready.
         let returns = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
         let wait = returns.map(|at| elapsed(onset, at).saturating_sub(so_far));
         match wait.filter(|wait| *wait < total(&phases)) {
@@ -213,7 +221,8 @@ impl RecoveryModel {
 
     /// The time to bring back the real volume of deleted files. A run restores only a few.
     fn undeletion(&self, service: &ServiceRecord, rpo: Figure) -> Option<LabelledPhase> {
-        let (measure, copies) = (&service.measure, self.copies_of(service));
+        let measure = &service.measure;
+        let copies = self.copies_of(service);
         let has_lost = measure.loss.is_some_and(|loss| 0 < loss.lost_ops);
         let deletion = self.failure.deletion.filter(|_| self.has_missed_files(service))?;
 

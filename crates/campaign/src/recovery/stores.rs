@@ -263,7 +263,8 @@ impl<'a> Finder<'a> {
             }
         };
 
-        let (mut clusters, mut next) = (vec![cluster(order[0])], 0);
+        let mut clusters = vec![cluster(order[0])];
+        let mut next = 0;
         while let Some(source) = clusters.get(next).cloned() {
             let delay = source.schedule.unwrap_or_default();
             for link in links.iter().filter(|it| it.from == source.group.as_deref()) {

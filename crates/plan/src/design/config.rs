@@ -7,7 +7,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::serialize::text;
 
 use super::topology::user_groups;
-use super::{Design, Home, System, Systems, Timeouts};
+use super::{DesignParams, Home, System, Systems, Timeouts};
 
 /// A value of `[config.SECTION]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,7 +91,7 @@ impl Config {
         }
     }
 
-    fn tune(&mut self, design: &Design<'_>) {
+    fn tune(&mut self, design: &DesignParams<'_>) {
         let shape = &design.shape;
         self.set_rows(&TUNED, shape.systems);
         if shape.systems.has_namenodes() && matches!(shape.home, Home::Stretched { .. }) {
@@ -104,7 +104,7 @@ impl Config {
         }
     }
 
-    fn set_hdfs(&mut self, design: &Design<'_>) {
+    fn set_hdfs(&mut self, design: &DesignParams<'_>) {
         self.set("core", "net.topology.script.file.name", "/etc/hadoop/conf/topology.sh", "");
         self.set("hdfs", "dfs.ha.automatic-failover.enabled", true, "");
         let why = "sshfence cannot reach a host that has lost power.";
@@ -120,7 +120,7 @@ impl Config {
         }
     }
 
-    fn set_database(&mut self, design: &Design<'_>) {
+    fn set_database(&mut self, design: &DesignParams<'_>) {
         let shape = &design.shape;
         if shape.has_group_replication() {
             self.set("mysql", "profile", "mysql-8.4", "");
@@ -140,7 +140,7 @@ impl Config {
     }
 
     /// Every acknowledged write must be in more sites than a disaster takes.
-    fn set_replicas(&mut self, design: &Design<'_>) {
+    fn set_replicas(&mut self, design: &DesignParams<'_>) {
         let (systems, why) = (design.shape.systems, "Any site can fail and leave enough replicas.");
         let (replicas, in_sync) = match design.shape.home {
             Home::SingleSite => return,
@@ -156,8 +156,8 @@ impl Config {
         }
     }
 
-    fn set_sites(&mut self, design: &Design<'_>) {
-        let Design { shape, operators, copy_interval, .. } = design;
+    fn set_sites(&mut self, design: &DesignParams<'_>) {
+        let DesignParams { shape, operators, copy_interval, .. } = design;
         if shape.needs_lease_agent() {
             let why = "An isolated site or database primary stops before it is replaced.";
             self.set("sites", "hadr.site-failover.lease", LEASE_S, why);
@@ -206,7 +206,7 @@ const fn seconds(duration: SimDuration) -> u64 {
 }
 
 /// Whether a daemon or client of the design reads the section.
-fn is_read(section: &str, design: &Design<'_>) -> bool {
+fn is_read(section: &str, design: &DesignParams<'_>) -> bool {
     let systems = design.shape.systems;
     match section {
         "zookeeper" => systems.has_namenodes() || design.has_kafka_on_zookeeper,
@@ -219,7 +219,7 @@ fn is_read(section: &str, design: &Design<'_>) -> bool {
 }
 
 /// The settings in which tuned timeouts differ from the defaults.
-pub(crate) fn tuned_settings(design: &Design<'_>) -> Vec<Setting> {
+pub(crate) fn tuned_settings(design: &DesignParams<'_>) -> Vec<Setting> {
     let mut config = Config::default();
     config.tune(design);
     let sections = config.0.into_iter();
@@ -228,7 +228,7 @@ pub(crate) fn tuned_settings(design: &Design<'_>) -> Vec<Setting> {
     }))
 }
 
-fn config(design: &Design<'_>) -> Config {
+fn config(design: &DesignParams<'_>) -> Config {
     let (mut config, systems) = (Config::default(), design.shape.systems);
     if systems.has_namenodes() {
         config.set_hdfs(design);
@@ -255,7 +255,7 @@ fn config(design: &Design<'_>) -> Config {
 }
 
 /// The settings that a real cluster needs besides the user's own, to behave like the design.
-pub(crate) fn required_settings(design: &Design<'_>) -> Vec<Setting> {
+pub(crate) fn required_settings(design: &DesignParams<'_>) -> Vec<Setting> {
     // hadr's own keys describe jobs and operators, which reports state in words.
     let is_real = |key: &str| {
         key == "hadr.metastore.hedges"
@@ -267,7 +267,7 @@ pub(crate) fn required_settings(design: &Design<'_>) -> Vec<Setting> {
     }))
 }
 
-pub(super) fn sections(design: &Design<'_>) -> String {
+pub(super) fn sections(design: &DesignParams<'_>) -> String {
     let config = config(design);
     let sections = config.0.iter().map(|(section, keys)| {
         let (mut table, mut last_why) = (format!("[config.{section}]\n"), "");
@@ -293,7 +293,7 @@ fn value_text(value: &str) -> String {
 }
 
 /// The settings of single replication jobs and failover controllers.
-pub(super) fn overrides(design: &Design<'_>) -> String {
+pub(super) fn overrides(design: &DesignParams<'_>) -> String {
     let (shape, mut tables) = (&design.shape, Vec::new());
     if shape.standby.is_none() {
         return String::new();

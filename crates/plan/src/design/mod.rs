@@ -138,9 +138,9 @@ impl Operators {
     }
 }
 
-/// Everything that is simulated of one design.
+/// The parameters from which a design's scenario is generated.
 #[derive(Clone, Debug)]
-pub struct Design<'a> {
+pub struct DesignParams<'a> {
     pub shape: Shape,
     /// Of DistCp and Kudu backups. Snapshots are at least as frequent.
     pub copy_interval: SimDuration,
@@ -156,7 +156,7 @@ pub struct Design<'a> {
     pub settings: &'a [Setting],
 }
 
-impl Design<'_> {
+impl DesignParams<'_> {
     /// The tables of the scenario that affect its runs. Top-level fields may precede them.
     pub fn text(&self) -> String {
         let parts = [

@@ -6,7 +6,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::warm_up::COPY_TIME;
 
 use super::topology::user_groups;
-use super::{Design, Home, StandbyKind, System, duration_text};
+use super::{DesignParams, Home, StandbyKind, System, duration_text};
 
 /// `hadr compare` chooses sparse mode from this warm-up on.
 const WARM_UP_MIN: SimDuration = SimDuration::from_secs(600);
@@ -31,7 +31,7 @@ pub(crate) fn writes_data(service: &str) -> bool {
     own.any(|(system, .., pace)| pace.is_some() && *system != System::Metastore)
 }
 
-pub(super) fn workloads(design: &Design<'_>) -> String {
+pub(super) fn workloads(design: &DesignParams<'_>) -> String {
     let mut text =
         "# The jobs in rack a give the write latency, and keep writing when their site is \
                     isolated.\nworkload = [\n"
@@ -61,7 +61,7 @@ pub(super) fn workloads(design: &Design<'_>) -> String {
     text + "]\n"
 }
 
-pub(super) fn run(design: &Design<'_>) -> String {
+pub(super) fn run(design: &DesignParams<'_>) -> String {
     let shape = &design.shape;
     let first_copy = match (shape.systems.has(System::Hdfs), shape.is_replicated()) {
         (true, true) => design.copy_interval,
@@ -96,7 +96,7 @@ pub(super) fn run(design: &Design<'_>) -> String {
     text
 }
 
-pub(super) fn runbook(design: &Design<'_>) -> String {
+pub(super) fn runbook(design: &DesignParams<'_>) -> String {
     let Some(standby) = design.shape.standby else { return String::new() };
     let [prepare, restart] =
         [design.operators.preparation(), design.operators.restart_clients].map(duration_text);

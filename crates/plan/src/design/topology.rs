@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::{Design, Home, StandbyKind, System, duration_text, one_way_latency};
+use super::{DesignParams, Home, StandbyKind, System, duration_text, one_way_latency};
 
 /// The distance of the users and of all sites without one of their own, if no site is farther.
 const USERS_KM: u64 = 100;
@@ -34,7 +34,7 @@ impl Cluster {
         jobs: "f",
     };
 
-    fn home(design: &Design<'_>) -> Cluster {
+    fn home(design: &DesignParams<'_>) -> Cluster {
         let group = if design.shape.standby.is_some() { "main" } else { "data" };
         match design.shape.home {
             // With one DataNode per rack, a rack loss would leave too few for three replicas.
@@ -73,7 +73,7 @@ impl Cluster {
     }
 }
 
-pub(super) fn sites(design: &Design<'_>) -> String {
+pub(super) fn sites(design: &DesignParams<'_>) -> String {
     let shape = &design.shape;
     let region = |km, own| if km <= design.region_km { "home" } else { own };
     let mut sites: Vec<(&str, &str, &[&str], Option<u64>)> = match shape.home {
@@ -188,7 +188,7 @@ impl Roles {
     }
 }
 
-pub(super) fn roles(design: &Design<'_>) -> String {
+pub(super) fn roles(design: &DesignParams<'_>) -> String {
     let (mut roles, home) = (Roles::default(), Cluster::home(design));
     let is_spread = design.shape.home != Home::SingleSite;
     add_cluster(&mut roles, design, &home, 0, is_spread);
@@ -216,7 +216,7 @@ pub(super) fn roles(design: &Design<'_>) -> String {
 /// `datanodes_before` is the number of DataNodes in earlier clusters.
 fn add_cluster(
     roles: &mut Roles,
-    design: &Design<'_>,
+    design: &DesignParams<'_>,
     cluster: &Cluster,
     datanodes_before: usize,
     is_spread: bool,
@@ -296,16 +296,16 @@ fn add_impala(
 }
 
 /// The groups of applications that move between sites.
-pub(super) fn user_groups(design: &Design<'_>) -> &'static [&'static str] {
+pub(super) fn user_groups(design: &DesignParams<'_>) -> &'static [&'static str] {
     if design.shape.is_active_active() { &["data", "data-remote"] } else { &["data"] }
 }
 
 /// The rack from which a script can still act when the main site is gone.
-fn controller_rack(design: &Design<'_>) -> &'static str {
+fn controller_rack(design: &DesignParams<'_>) -> &'static str {
     if design.shape.has_witness() { "w" } else { Cluster::REMOTE.jobs }
 }
 
-fn add_site_failover(roles: &mut Roles, design: &Design<'_>, home: &Cluster) {
+fn add_site_failover(roles: &mut Roles, design: &DesignParams<'_>, home: &Cluster) {
     let (shape, groups) = (&design.shape, user_groups(design));
     for group in groups {
         if shape.systems.has_namenodes() {
@@ -338,7 +338,7 @@ fn add_site_failover(roles: &mut Roles, design: &Design<'_>, home: &Cluster) {
 }
 
 /// A job runs in its target's group. Those in the main site serve a failback or a second writer.
-fn add_replication(roles: &mut Roles, design: &Design<'_>) {
+fn add_replication(roles: &mut Roles, design: &DesignParams<'_>) {
     const JOBS: [(System, &str); 4] = [
         (System::Hdfs, "distcp"),
         (System::Hbase, "hbase-replication"),
@@ -351,7 +351,7 @@ fn add_replication(roles: &mut Roles, design: &Design<'_>) {
     }
 }
 
-fn add_metastore(roles: &mut Roles, design: &Design<'_>, home: &Cluster) {
+fn add_metastore(roles: &mut Roles, design: &DesignParams<'_>, home: &Cluster) {
     let shape = &design.shape;
     let remote: &[&str] = match shape.standby.map(|standby| standby.kind) {
         None => &[],

@@ -29,7 +29,8 @@ pub(crate) fn store(
     for client in finder.of_role("hdfs-client").filter(|_| service.starts_with(HDFS)) {
         let other = finder.setting(client, "hadr.dual-ingest.other");
         if !other.is_empty() {
-            let (from, to) = (home(finder.group(client)), home(Some(&other)));
+            let from = home(finder.group(client));
+            let to = home(Some(&other));
             links.push(Link { from, to, schedule: None });
         }
     }
