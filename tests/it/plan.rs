@@ -99,7 +99,8 @@ fn slow_client_restarts_are_awaited_and_count_as_assumed() {
     let estate = events(["40 min", "1 min"]) + "[operators]\nrestart_clients = \"30 min\"\n";
     let (_, automatic) = plan(&Folder::new(), &estate, "--runs 2", 0);
     let rto = &result(&automatic["plan"]["applications"][0], "site-loss")["rto"];
-    assert_eq!(seconds(rto, "basis", "assumed"), 1_800.0, "{rto}");
+    // The traced restart also includes the 26 ms that it takes to reach the application.
+    assert_eq!((seconds(rto, "basis", "assumed") * 1e3).round(), 1_800_026.0, "{rto}");
 }
 
 #[test]
