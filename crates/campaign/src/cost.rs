@@ -80,7 +80,7 @@ fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
     for process in processes(design, &prices.storage_server) {
         clusters.entry(process.group.as_deref()).or_default().insert(site(design, process.host));
     }
-    // A design that simulates only metadata servers, such as NameNodes, still has to store its data.
+    // A design that simulates only metadata servers, such as NameNodes, still stores its data.
     let implied = sites_with(design, &Vec::from_iter(rows(|facts| facts.metadata_roles)));
     if clusters.is_empty() && !implied.is_empty() {
         clusters.insert(None, implied);

@@ -3,8 +3,7 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::cost::CostParts;
-pub use hadr_campaign::internal::Basis;
-use hadr_campaign::internal::Grade;
+use hadr_campaign::internal::{Basis, Grade};
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
 use hadr_systems::notes::Notes;
 use serde::Serialize;

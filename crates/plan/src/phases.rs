@@ -1,11 +1,11 @@
 //! Adds the plan's own phases to an RTO or RPO that was simulated for one application.
 
-use hadr_campaign::internal::{CellFigures, basis_of, is_restore};
+use hadr_campaign::internal::{Basis, CellFigures, basis_of, is_restore};
 use hadr_campaign::recovery::{LabelledPhase, Seconds};
 
 use crate::estate::{Measure, Target};
 use crate::finalist::{Computed, Part};
-use crate::outcome::{Basis, Measured, Phase, PhaseKind};
+use crate::outcome::{Measured, Phase, PhaseKind};
 use crate::verdicts::{Rule, sample, tail};
 
 fn from_scenario(phase: &LabelledPhase) -> Phase {

@@ -1,13 +1,13 @@
 //! What can still go wrong in a plan that meets its targets.
 
-use hadr_campaign::internal::Grade;
+use hadr_campaign::internal::{Basis, Grade};
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::arithmetic::FIRST_COPY;
 use crate::describe::Answer;
 use crate::design::System;
-use crate::outcome::{ApplicationPlan, Basis, Measured, Risk, RiskKind, SitePlan};
+use crate::outcome::{ApplicationPlan, Measured, Risk, RiskKind, SitePlan};
 use crate::{Disaster, Protection, what_if};
 
 const LONG_DEGRADATION: SimDuration = SimDuration::from_secs(300);

@@ -169,7 +169,7 @@ impl RecoveryModel {
             }
         }
 
-        // Operators take over if the automatic failover fails, and then the path has their response.
+        // Operators take over if the automation fails, and then the path has their response.
         let is_automatic = self.has_automatic_failover
             && phases.iter().all(|phase| phase.kind != PhaseKind::Traced(TracedPhase::OnCall));
         for phase in phases.iter_mut().filter(|phase| phase.kind.is_operator_work()) {

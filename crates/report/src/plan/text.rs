@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use hadr_campaign::assessment::TargetVerdict;
+use hadr_campaign::internal::Basis;
 use hadr_campaign::recovery::{FailureClass, FigureKind};
-use hadr_plan::outcome::{ApplicationPlan, Basis, DisasterResult, Measured, Outcome, Plan, Status};
+use hadr_plan::outcome::{ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status};
 
 use super::wording::{self, money, number};
 use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
