@@ -10,8 +10,8 @@ use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
-use crate::layout::streams;
-use crate::recovery::is_dataless_node;
+use crate::facts::{by_rank, is_dataless, rows};
+use crate::pricing::{facility_cost, object_storage_per_tb, people};
 use crate::volumes::{Volumes, whole};
 use crate::year::float;
 
@@ -80,10 +80,10 @@ fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
     for process in processes(design, &prices.storage_server) {
         clusters.entry(process.group.as_deref()).or_default().insert(site(design, process.host));
     }
-    // A design that simulates only the NameNodes still has to store its data.
-    let namenodes = sites_with(design, &["namenode"]);
-    if clusters.is_empty() && !namenodes.is_empty() {
-        clusters.insert(None, namenodes);
+    // A design that simulates only metadata servers, such as NameNodes, still stores its data.
+    let implied = sites_with(design, &Vec::from_iter(rows(|facts| facts.metadata_roles)));
+    if clusters.is_empty() && !implied.is_empty() {
+        clusters.insert(None, implied);
     }
     clusters
 }
@@ -108,10 +108,13 @@ fn is_witness(
 
 /// The storage servers of one cluster, given the number that its data `needs`.
 fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacity: f64) -> f64 {
-    let (mut by_site, mut by_region) = (BTreeMap::new(), BTreeMap::new());
+    let mut by_site = BTreeMap::new();
+    let mut by_region = BTreeMap::new();
     for member in members {
-        let (config, at) = (design.settings.config_of(member), site(design, member.host));
-        let nodes = config.written("hadr.datanode.stands-for").and_then(|text| text.parse().ok());
+        let config = design.settings.config_of(member);
+        let at = site(design, member.host);
+        let nodes =
+            rows(|facts| facts.scale_keys).find_map(|key| config.written(key)?.parse().ok());
         *by_site.entry(at).or_insert(0.0) += nodes.unwrap_or(1.0);
         *by_region.entry(&design.topology.sites[at].region).or_insert(0.0) += nodes.unwrap_or(1.0);
     }
@@ -131,7 +134,7 @@ fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacit
     if count(members.len()) < nodes { sized.max(nodes) } else { sized }
 }
 
-fn has_automatic_failover(design: &Scenario) -> bool {
+pub(crate) fn has_automatic_failover(design: &Scenario) -> bool {
     design.topology.processes.iter().any(|process| match process.role.as_str() {
         "site-failover" => {
             let config = design.settings.config_of(process);
@@ -146,19 +149,20 @@ fn has_automatic_failover(design: &Scenario) -> bool {
 pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
     let mut bulk = BTreeSet::from_iter(clusters(design, prices).into_values().flatten());
     let mut tablets = processes(design, &prices.tablet_server);
-    tablets.retain(|process| !is_dataless_node(design, process));
+    tablets.retain(|process| !is_dataless(design, process));
     let others = BTreeSet::from_iter(tablets.iter().map(|one| site(design, one.host)));
     bulk = &bulk
         | &others.into_iter().filter(|at| !is_witness(design, *at, &tablets, &bulk)).collect();
 
-    let databases = sites_with(design, &["database", "postgresql"]);
-    let mut candidates = [bulk, databases, sites_with(design, &["zookeeper"])].into_iter();
+    let small = by_rank(rows(|facts| facts.small_stores)).map(|roles| sites_with(design, roles));
+    let mut candidates = std::iter::once(bulk).chain(small);
     candidates.find(|sites| !sites.is_empty()).unwrap_or_else(|| BTreeSet::from([0]))
 }
 
 /// The clusters that serve users only after a site failover.
 fn standby_groups(design: &Scenario) -> BTreeSet<String> {
-    let (mut first, mut later) = (BTreeSet::new(), BTreeSet::new());
+    let mut first = BTreeSet::new();
+    let mut later = BTreeSet::new();
     for process in design.topology.processes.iter().filter(|one| one.role == "site-failover") {
         let config = design.settings.config_of(process);
         let order = config.written("hadr.site-failover.nameservices").unwrap_or_default();
@@ -167,12 +171,6 @@ fn standby_groups(design: &Scenario) -> BTreeSet<String> {
         later.extend(names);
     }
     &later - &first
-}
-
-pub(crate) fn object_storage_per_tb(prices: &PriceList) -> f64 {
-    let server = &prices.storage_server;
-    let derived = 2.0 * server.annual_cost / server.capacity_tb.unwrap_or(1.0);
-    prices.standby.object_storage_per_tb.unwrap_or(derived)
 }
 
 /// When a server runs.
@@ -253,7 +251,7 @@ fn backup_link_cost(prices: &PriceList, volumes: &Volumes) -> f64 {
     costs.sum()
 }
 
-fn count(items: usize) -> f64 {
+pub(crate) fn count(items: usize) -> f64 {
     float(items as u64)
 }
 
@@ -268,7 +266,8 @@ pub(crate) fn itemized_cost(
     prices: &PriceList,
     volumes: &Volumes,
 ) -> (AnnualCost, CostParts) {
-    let (cold, standbys) = (design.recovery().cold_standby, standby_groups(design));
+    let cold = design.recovery().cold_standby;
+    let standbys = standby_groups(design);
     let is_cold = |site: &usize| cold.is_some_and(|cold| cold.site == *site);
     let has_object_store = cold.is_some_and(|cold| cold.object_storage);
     let duty = |is_cold: bool, group: Option<&str>| match is_cold {
@@ -281,7 +280,9 @@ pub(crate) fn itemized_cost(
     let replicas = replicas.map_or(prices.data.replicas, |set: u16| set.into()).max(1.0);
 
     // Size each cluster by its data volume, not by the number of simulated DataNodes.
-    let (mut fleet, mut copies, mut staffed) = (Fleet::default(), 0.0, 0);
+    let mut fleet = Fleet::default();
+    let mut copies = 0.0;
+    let mut staffed = 0;
     let capacity_tb = prices.storage_server.capacity_tb.unwrap_or(1.0);
     let per_cluster = (replicas * volumes.stored_tb / capacity_tb).max(replicas).ceil();
     let storage = processes(design, &prices.storage_server);
@@ -294,10 +295,10 @@ pub(crate) fn itemized_cost(
         copies += if duty == Duty::Cold { 1.0 } else { replicas };
         staffed += usize::from(!sites.iter().all(is_cold));
     }
-    // Mirrored Kafka clusters need staff too, unless they belong to an HDFS cluster's group.
-    let ends = streams::KAFKA.flows(design).into_iter().flatten();
-    let running = ends.filter(|broker| !is_cold(&site(design, broker.host)));
-    let mut mirrored = BTreeSet::from_iter(running.map(|broker| broker.group.as_deref()));
+    // Mirrored clusters, such as Kafka's, need staff too, unless they share a group with storage.
+    let ends = rows(|facts| facts.staffed_mirrors).flat_map(|it| it.flows(design)).flatten();
+    let running = ends.filter(|server| !is_cold(&site(design, server.host)));
+    let mut mirrored = BTreeSet::from_iter(running.map(|server| server.group.as_deref()));
     mirrored.retain(|group| !clusters(design, prices).contains_key(group));
     staffed += mirrored.len();
     copies += count(mirrored.len()) * replicas;
@@ -328,17 +329,15 @@ pub(crate) fn itemized_cost(
     let occupied = counted.iter().map(|host| site(design, *host)).chain(masters.into_keys());
     let occupied = BTreeSet::from_iter(occupied);
     let witnesses = occupied.difference(&sites).count();
-    let PriceList { staff, facilities, energy, .. } = prices;
-    let people = count(staffed_sites) * staff.per_data_centre
-        + count(staffed.max(1)) * staff.per_cluster
-        + if has_automatic_failover(design) { staff.automatic_failover } else { 0.0 };
+    let PriceList { staff, energy, .. } = prices;
+    let people = people(prices, staffed_sites, staffed.max(1), has_automatic_failover(design));
     let mwh = fleet.watts * HOURS_PER_YEAR / 1e6 * (1.0 + energy.overhead_percent / 100.0);
     let standby_tb =
         if has_object_store && volumes.is_replicated { volumes.stored_tb } else { 0.0 };
     let items = [
         fleet.cost,
         people * staff.annual_cost,
-        count(data_centres) * facilities.data_centre + count(witnesses) * facilities.witness,
+        facility_cost(prices, data_centres, witnesses),
         network_cost(design, prices, volumes),
         (mwh * energy.price_per_mwh).floor(),
         (standby_tb + volumes.backup_storage_tb()) * object_storage_per_tb(prices),

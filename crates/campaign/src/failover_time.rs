@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_runner::record::{Record, Rto, ServiceRecord};
+use hadr_core::engine::time::SimDuration;
+use hadr_measure::evidence::TracedPhase;
+use hadr_runner::internal::{disaster_start, phase_kind};
+use hadr_runner::record::{Phase, Record, Rto, ServiceRecord};
 
 use crate::compare::counted_runs;
 use crate::summary::Spread;
 
-/// The phases that follow the recovery of the servers.
-const CLIENT_PHASES: [&str; 2] = ["client retry", "client reconnect"];
 /// A shorter wait is ordinary back-off, which needs no explanation.
 const CLIENT_WAIT_MIN: SimDuration = SimDuration::from_secs(5);
 /// So is a wait that fits into the RTO more often than this.
@@ -23,7 +23,7 @@ pub fn failover_time(record: &Record, service: &ServiceRecord) -> Option<SimDura
     let measure = &service.measure;
     let (from, to) = match measure.worst.and_then(|worst| measure.outages.get(worst)) {
         Some(outage) => (outage.onset, outage.to),
-        None => (first_fault_at(record)?, record.ended_at),
+        None => (disaster_start(record)?, record.ended_at),
     };
     let is_used = |resource: &str| {
         let mut resources = record.split_brain.iter();
@@ -37,16 +37,6 @@ pub fn failover_time(record: &Record, service: &ServiceRecord) -> Option<SimDura
         }
     }
     first.into_values().max().map(|at| at.since(from))
-}
-
-/// Commands may be setup, so the last one counts only if there is no other fault.
-fn first_fault_at(record: &Record) -> Option<SimTime> {
-    let times = |wanted: fn(&str) -> bool| {
-        let faults = record.faults.iter().filter(move |fault| wanted(&fault.kind));
-        faults.filter_map(|fault| fault.at)
-    };
-    let failure = times(|kind| !["admin", "supervise"].contains(&kind)).min();
-    failure.or_else(|| times(|kind| kind == "admin").max())
 }
 
 /// The failovers of one service in the runs of one cell.
@@ -75,12 +65,11 @@ impl FailoverSummary {
     pub fn of(records: &[Record], service: &str) -> FailoverSummary {
         let all = Vec::from_iter(counted_runs(records).filter_map(|record| {
             let service = record.services.iter().find(|one| one.name == service)?;
-            Some((service, failover_time(record, service)))
+            Some((record, service, failover_time(record, service)))
         }));
-        let failed_over = || all.iter().filter_map(|(service, time)| Some((*service, (*time)?)));
 
-        let mut waits =
-            Vec::from_iter(failed_over().filter_map(|(service, time)| client_wait(service, time)));
+        let waits = all.iter().filter_map(|&(run, service, time)| client_wait(run, service, time?));
+        let mut waits = Vec::from_iter(waits);
         waits.sort();
         let client_wait = (all.len() < 2 * waits.len()).then(|| {
             let (duration, cause) = waits[(waits.len() - 1) / 2];
@@ -89,17 +78,22 @@ impl FailoverSummary {
 
         let censored = Rto::LongerThan(SimDuration::ZERO);
         FailoverSummary {
-            runs: failed_over().count() as u64,
-            time: Spread::of(all.iter().map(|(_, time)| time.map_or(censored, Rto::Lasted))),
+            runs: all.iter().filter(|(.., time)| time.is_some()).count() as u64,
+            time: Spread::of(all.iter().map(|(.., time)| time.map_or(censored, Rto::Lasted))),
             client_wait,
         }
     }
 }
 
 /// The duration and main cause of the clients' wait, if it is a large part of the RTO.
-fn client_wait(service: &ServiceRecord, failover: SimDuration) -> Option<(SimDuration, &str)> {
+fn client_wait<'a>(
+    record: &Record,
+    service: &'a ServiceRecord,
+    failover: SimDuration,
+) -> Option<(SimDuration, &'a str)> {
     let Rto::Lasted(rto) = service.measure.rto else { return None };
-    let phases = || service.phases.iter().filter(|phase| CLIENT_PHASES.contains(&&*phase.name));
+    let is_client_wait = |phase: &&Phase| phase_kind(record, phase) == TracedPhase::ClientWait;
+    let phases = || service.phases.iter().filter(is_client_wait);
     let waited = phases().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
     // The critical path may consist of the client's timeout alone, which began before the failover.
     let waited = waited.min(rto.saturating_sub(failover));
@@ -111,6 +105,7 @@ fn client_wait(service: &ServiceRecord, failover: SimDuration) -> Option<(SimDur
 
 #[cfg(test)]
 mod tests {
+    use hadr_core::engine::time::SimTime;
     use hadr_runner::record::{FailoverRecord, Outage};
     use hadr_runner::sample;
 

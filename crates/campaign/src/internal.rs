@@ -10,30 +10,34 @@ pub use crate::assessment::figures::{CellFigures, RecoveryTimes, full_recovery_m
 pub use crate::assessment::sampling::{BATCH, add_runs, next_run_count};
 pub use crate::assessment::slowness::slow_until_repair;
 pub use crate::assessment::untested::{add_untested_services, untested_systems};
+pub use crate::backup_volumes::backup_size_tb;
 pub use crate::case::{Case, CellRuns};
 use crate::cost::{AnnualCost, CostParts};
 pub use crate::evaluation::summarise;
 pub use crate::evaluator::{
     Batch, Evaluator, Progress, SavedRuns, Timelines, is_sparse_by_default,
 };
+pub use crate::facts::{BuiltinFacts, Facts, Services};
 pub use crate::failover_time::{ClientWait, FailoverSummary, failover_time};
 pub use crate::fuzz::accepted::{Accepted, beyond_promises, exceeded};
 pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
 pub use crate::fuzz::share::Share;
 pub use crate::grade::Grade;
+pub use crate::layout::links::{Links, Mode, group};
+pub use crate::layout::streams::Mirroring;
+pub use crate::pricing::{facility_cost, object_storage_per_tb, people};
 use crate::recovery::Figure;
-pub use crate::recovery::basis::is_assumed;
-pub use crate::recovery::stores::{SHARDED, STREAM_LAG, knows_stores_of};
+pub use crate::recovery::basis::{Basis, basis_of, is_assumed, is_repair, is_restore};
+pub use crate::recovery::forced_start::ForcedCommand;
+pub use crate::recovery::stores::{
+    DATABASE, Finder, Group, HDFS, Link, STREAM_LAG, Schedule, Snapshots, Store,
+};
 use crate::volumes::Volumes;
 pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, transfer_time};
 
 /// The annual cost of a design, and its items.
 pub fn itemized_cost(design: &Scenario, prices: &PriceList) -> (AnnualCost, CostParts) {
     crate::cost::itemized_cost(design, prices, &Volumes::of(design, prices))
-}
-
-pub fn object_storage_per_tb(prices: &PriceList) -> f64 {
-    crate::cost::object_storage_per_tb(prices)
 }
 
 /// The figure of an exact duration.

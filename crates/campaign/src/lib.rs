@@ -16,6 +16,7 @@ pub mod drill;
 mod evaluation;
 mod evaluator;
 pub mod expect;
+mod facts;
 mod failover_time;
 pub mod finding;
 pub mod fuzz;
@@ -28,6 +29,7 @@ pub mod level;
 pub mod long_horizon;
 pub mod pool;
 pub mod precision;
+mod pricing;
 pub mod recovery;
 pub mod regression;
 #[cfg(any(test, feature = "test-support"))]

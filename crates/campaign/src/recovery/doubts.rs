@@ -1,6 +1,7 @@
 //! Finds the cases in which a copy may survive, but the run cannot show what it would restore.
 
 use hadr_core::engine::time::SimTime;
+use hadr_runner::internal::failures;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::copies::Survival;
@@ -16,7 +17,8 @@ impl RecoveryModel {
         service: &ServiceRecord,
         survival: Survival,
     ) -> Option<String> {
-        let (name, stranded) = (&service.name, &self.repairs(record).stranded);
+        let name = &service.name;
+        let stranded = &self.repairs(record).stranded;
         // A service that uses only the namespace misses no blocks.
         let stores = self.copies_of(service).stores.iter();
         let mut needed =
@@ -48,7 +50,8 @@ impl RecoveryModel {
 
     /// Snapshots and the trash expire, so the result depends on when an operator turns to them.
     pub(super) fn missing_restore(&self, service: &ServiceRecord) -> Option<String> {
-        let (deletion, copies) = (self.failure.deletion?, self.copies_of(service));
+        let deletion = self.failure.deletion?;
+        let copies = self.copies_of(service);
         let is_kept = copies.snapshot.is_some() || deletion.uses_trash(copies.has_trash);
         (is_kept && !self.failure.restores_files && self.has_missed_files(service)).then(|| {
             format!(
@@ -73,7 +76,6 @@ impl RecoveryModel {
 
 /// Whether faults came at different times, so that an earlier one may have stopped the copying.
 pub(super) fn is_staggered(record: &Record) -> bool {
-    let failures = record.faults.iter().filter(|it| !["admin", "supervise"].contains(&&*it.kind));
-    let times = failures.filter_map(|fault| fault.at);
+    let times = failures(record).filter_map(|fault| fault.at);
     times.clone().min() != times.max()
 }

@@ -7,11 +7,10 @@ mod apply;
 pub(crate) mod basis;
 mod computed_loss;
 mod copies;
-mod distcp;
 mod doubts;
 mod failure;
 mod figure;
-mod forced_start;
+pub(crate) mod forced_start;
 mod horizon;
 mod protection;
 mod remedy;
@@ -28,9 +27,10 @@ use std::sync::Arc;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
+use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::evidence;
+use hadr_runner::internal::{disaster_start, evidence, failures, phase_kind};
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -38,25 +38,21 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
 use serde::Serialize;
 
+pub use self::basis::LabelledPhase;
 use self::copies::Copies;
-use self::failure::Failure;
+use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
 pub(crate) use self::failure::detection_delay;
-pub use self::figure::{Figure, FigureKind, LabelledPhase, Seconds};
+pub use self::figure::{Figure, FigureKind, Seconds};
 pub(crate) use self::horizon::Verification;
-pub(crate) use self::stores::is_dataless_node;
 use self::stores::{Finder, Store};
 use self::trials::Trials;
 use crate::volumes::Volumes;
 
-const SIMULATED: &str = "simulated";
-/// The simulated phases in which operators work.
-pub(crate) const OPERATOR_PHASES: [&str; 3] = ["on call", "decision", "runbook"];
-
 /// The recovery arithmetic of one design under one disaster.
 #[derive(Clone, Debug)]
 pub struct RecoveryModel {
-    pub(crate) failure: Failure,
+    pub(crate) failure: DisasterEffects,
     pub(crate) volumes: Volumes,
     pub(crate) times: Recovery,
     /// By service.
@@ -71,6 +67,7 @@ pub struct RecoveryModel {
     pub(crate) is_cut_short: bool,
     /// Whether no time to full recovery is needed, so that no run is repeated for it.
     pub(crate) ignores_slow_requests: bool,
+    has_automatic_failover: bool,
     sole_namenodes: Vec<SoleNameNode>,
     /// Set in the model of a single run. The runs of a campaign carry their own.
     repairs: Option<Repairs>,
@@ -119,24 +116,21 @@ pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
     let first = |name| record.moments.iter().find(|event| event.name == name).map(|event| event.at);
     // A design without a [runbook] records only its decision, which may still be cancelled.
     let has_moved = record.services.iter().any(|service| {
-        service.phases.iter().any(|phase| phase.name == "runbook")
+        service.phases.iter().any(|phase| phase_kind(record, phase) == TracedPhase::Runbook)
             || service.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
     });
     first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved))
 }
 
-/// When the last fault that ends did so.
+/// When the last failure that ends did so. The end of a surge brings no server or site back.
 fn healed_at(record: &Record) -> Option<SimTime> {
-    let failures = record.faults.iter().filter(|fault| !["admin", "surge"].contains(&&*fault.kind));
-    failures.filter_map(|fault| fault.until).max()
+    let breakdowns = failures(record).filter(|fault| fault.kind != "surge");
+    breakdowns.filter_map(|fault| fault.until).max()
 }
 
-/// When the disaster began. Setup commands come earlier, so commands count only if there is
-/// nothing else, and then the last does.
-fn first_fault_at(record: &Record) -> SimTime {
-    let failures = record.faults.iter().filter(|fault| fault.kind != "admin");
-    let command = || record.faults.iter().filter_map(|fault| fault.at).max();
-    failures.filter_map(|fault| fault.at).min().or_else(command).unwrap_or(record.ended_at)
+/// The start of the disaster, or the end of a run in which nothing was injected.
+fn disaster_at(record: &Record) -> SimTime {
+    disaster_start(record).unwrap_or(record.ended_at)
 }
 
 /// Whether the run ended in an outage. Servers can report one that no request has met.
@@ -177,7 +171,8 @@ impl RecoveryModel {
         prices: &PriceList,
         registry: &Registry,
     ) -> RecoveryModel {
-        let (failure, finder) = (Failure::of(design, faults), Finder { design, registry });
+        let failure = DisasterEffects::of(design, faults);
+        let finder = Finder { design, registry };
         let services = design.loads.iter().map(|load| &load.service);
         let copies = services.map(|name| (name.clone(), Copies::of(name, finder, &failure)));
         let sole_namenodes = finder.of_role("namenode").filter_map(|namenode| {
@@ -190,7 +185,8 @@ impl RecoveryModel {
             })
         });
 
-        let (copies, topology) = (BTreeMap::from_iter(copies), &design.topology);
+        let copies = BTreeMap::from_iter(copies);
+        let topology = &design.topology;
         let data_sites = crate::cost::data_sites(design, prices);
         let stores = copies.values().flat_map(|copies| &copies.stores);
         let loses_serving_site = stores.flat_map(Store::serving).any(|holder| {
@@ -209,6 +205,7 @@ impl RecoveryModel {
             interval_factor: 1.0,
             is_cut_short: false,
             ignores_slow_requests: false,
+            has_automatic_failover: crate::cost::has_automatic_failover(design),
             sole_namenodes: sole_namenodes.collect(),
             repairs: None,
             warm_up: design.run.warm_up,
@@ -224,7 +221,8 @@ impl RecoveryModel {
         let enough = scenario.run.horizon + horizon::AUTOMATIC.scaled(1, 2);
         let is_cut_short = Some(enough) < model.longer_horizon(scenario, record);
 
-        let (registry, cache) = (Arc::new(registry.clone()), RunCache::default());
+        let registry = Arc::new(registry.clone());
+        let cache = RunCache::default();
         let mut trials = Trials::new(&model, scenario, &registry, &cache);
         let mut record = record.clone();
         trials.audit_lost_site(std::slice::from_mut(&mut record));
@@ -265,10 +263,12 @@ impl RecoveryModel {
             // More evidence could not make the loss of all copies any better.
             match record.missing_evidence(service).filter(|_| estimate.rpo != Figure::PERMANENT) {
                 None => estimate,
-                unknown_because => {
-                    let (rto, rto_phases) = (Figure::UNKNOWN, Vec::new());
-                    Estimate { rto, rto_phases, unknown_because, ..estimate }
-                }
+                unknown_because => Estimate {
+                    rto: Figure::UNKNOWN,
+                    rto_phases: Vec::new(),
+                    unknown_because,
+                    ..estimate
+                },
             }
         };
         record.services.iter().map(estimate).collect()

@@ -8,20 +8,18 @@ use hadr_core::mutation;
 use hadr_runner::record::{Record, ServiceRecord};
 use hadr_scenario::internal::DataDamage;
 
+use super::basis::{PhaseKind, total};
 use super::copies::{ALL_PPM, Survival, failover_target};
 use super::doubts::is_staggered;
 use super::failure::cuts_off;
-use super::figure::{summed, total};
+use super::figure::summed;
 use super::restore_points::RestorePoint;
-use super::rto::{Phases, RELOAD};
+use super::rto::Phases;
 use super::stores::{Cluster, Store};
 use super::{
-    Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, elapsed, first_fault_at, healed_at,
+    Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, disaster_at, elapsed, healed_at,
     switched_at, worst_outage,
 };
-
-/// The time from the damage, or from its detection, until the servers are stopped.
-pub(super) const RESPONSE: &str = "response";
 
 const LOST_REALM: &str = "no usable backup holds the KDC's principals, so no server can log in";
 
@@ -81,17 +79,20 @@ impl RecoveryModel {
         // Only the clients' audit shows that a deletion has left no copy.
         let is_deleted =
             !worst.is_destroyed() && self.rpo(record, service, worst).0 == Figure::PERMANENT;
-        let (mut points, mut is_into_standby, mut kept) = (Vec::new(), false, Vec::new());
+
+        let mut points = Vec::new();
+        let mut is_into_standby = false;
+        let mut kept = Vec::new();
         for (index, (store, survival)) in survivals.into_iter().enumerate() {
             let standby = self.empty_standby(record, store);
+            // The service writes to its first store, so only there can its audit show a deletion.
+            let is_deleted = is_deleted && index == 0;
             let ppm = match survival {
-                _ if !store.has_data() => continue,
+                _ if !store.has_data => continue,
                 _ if is_damaged || standby.is_some() => ALL_PPM,
                 Survival::Destroyed { ppm } => ppm,
-                _ if index == 0 && is_deleted && self.failure.deletion.is_some() => {
-                    self.volumes.deleted_ppm()
-                }
-                _ if index == 0 && is_deleted => ALL_PPM,
+                _ if is_deleted && self.failure.deletion.is_some() => self.volumes.deleted_ppm(),
+                _ if is_deleted => ALL_PPM,
                 Survival::Home | Survival::Mirror => {
                     kept.push((index, survival));
                     continue;
@@ -162,7 +163,8 @@ impl RecoveryModel {
     fn too_small(&self, restore: &Restore) -> Option<String> {
         let mut used = restore.points.iter().filter_map(|point| point.backup);
         let claims_all = used.any(|index| self.volumes.backups[index].policy.systems.is_empty());
-        let (held, all) = (self.volumes.backed_up_tb(), self.volumes.stored_tb);
+        let held = self.volumes.backed_up_tb();
+        let all = self.volumes.stored_tb;
         (claims_all && held < all).then(|| {
             format!(
                 "the backups hold {held} of {all} TB; correct their stored_tb or that of [data]"
@@ -175,7 +177,8 @@ impl RecoveryModel {
         record: &Record,
         service: &ServiceRecord,
     ) -> (Result<Phases, String>, Result<(Figure, Phases), String>) {
-        let (name, copies) = (&service.name, self.copies_of(service));
+        let name = &service.name;
+        let copies = self.copies_of(service);
         if let Some(job) = self.undescribed_backup(service) {
             let reason = format!(
                 "{job} may hold the data of {name}, but its retention is unknown; describe it in a \
@@ -184,7 +187,7 @@ impl RecoveryModel {
             return (Err(reason.clone()), Err(reason));
         }
 
-        let reload = LabelledPhase::computed(RELOAD, self.volumes.restore());
+        let reload = PhaseKind::Reload.lasting(self.volumes.restore());
         let rto = match copies.is_bulk {
             true => self.after_damage(record, service, reload),
             false => Err(format!("{name} has lost data that takes an unknown time to recreate")),
@@ -195,7 +198,7 @@ impl RecoveryModel {
     /// A simulated backup job that the damage spares, unless some store has no copy at all.
     fn undescribed_backup(&self, service: &ServiceRecord) -> Option<&str> {
         let stores = self.copies.get(&service.name)?.stores.iter();
-        let lacking = stores.filter(|it| it.has_data() && self.restore_point(it, None).is_none());
+        let lacking = stores.filter(|it| it.has_data && self.restore_point(it, None).is_none());
         let jobs = lacking.map(|store| {
             let is_described = self.volumes.backups.iter().any(|it| it.policy.covers(store.data));
             let is_spared = self.failure.damage != Some(DataDamage::Credentials);
@@ -213,6 +216,7 @@ impl RecoveryModel {
         if !writes(service) {
             return Ok((Figure::NO_WRITES, Vec::new()));
         }
+        // The simulated failover could not have happened, so its loss says nothing.
         if self.fails_over_too_soon(record) && restore.is_into_standby {
             let doubt = self.doubt(record, service, Survival::Home);
             return doubt.map_or(Ok((Figure::UNKNOWN, Vec::new())), Err);
@@ -244,7 +248,7 @@ impl RecoveryModel {
         restore: &Restore,
     ) -> Result<Phases, String> {
         let outage = worst_outage(&service.measure);
-        let onset = outage.map_or_else(|| first_fault_at(record), |outage| outage.onset);
+        let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
         let mut fill = restore.fill();
         if !restore.is_into_standby {
             let mut stores = self.copies_of(service).stores.iter();
@@ -258,6 +262,7 @@ impl RecoveryModel {
         let Some(mut phases) = self.until_served(record, service, onset) else {
             return Err(self.not_repaired(record, service));
         };
+        // The stores are filled side by side, so the slowest one counts.
         if let Some(own) = self.standby_restore().filter(|_| restore.uses_mirror) {
             fill.s = fill.s.max(own.s);
         }
@@ -299,7 +304,7 @@ impl RecoveryModel {
             None => (restarted_at, vec![self.manual_restart()]),
         };
 
-        phases.insert(0, LabelledPhase::simulated(RESPONSE, elapsed(damaged_at, until)));
+        phases.insert(0, PhaseKind::Response.lasting(elapsed(damaged_at, until)));
         phases.push(fill);
         Ok(phases)
     }
