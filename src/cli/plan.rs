@@ -11,6 +11,7 @@ use hadr_report::command_line::program;
 use hadr_report::compare::page::Language;
 use hadr_report::plan::{self, Report, ci, text};
 use hadr_report::pretty;
+use hadr_report::run::text::TextOptions;
 
 use super::cache::CacheArgs;
 use super::campaign::step_bar;
@@ -71,6 +72,10 @@ pub(super) struct PlanArgs {
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
+    /// Print every note, not only the three most important
+    #[arg(long, help_heading = "Output")]
+    details: bool,
+
     /// Folder for report.html, runbook.md, plan.json and scenarios/
     #[arg(long, value_name = "DIR", default_value = "reports/out/plan", help_heading = "Output")]
     pub(super) out: PathBuf,
@@ -130,9 +135,10 @@ pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
 
     let results = ci::results(&report);
     args.ci.report(&results)?;
+    let options = TextOptions { paint: args.output.paint(), details: args.details };
     match args.output.format {
         Format::Json => print(&pretty(&report.json)),
-        Format::Text => args.output.print(&text::screen(&report, &args.out, args.output.paint())),
+        Format::Text => args.output.print(&text::screen(&report, &args.out, options)),
     }
     if args.output.style.quiet {
         let failed = results.iter().filter(|result| result.property.is_some());

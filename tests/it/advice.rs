@@ -203,7 +203,7 @@ fn yarn_jobs_stall_until_a_hung_resource_manager_is_restarted() {
     assert_eq!(hang["headline"]["rto_service"], "yarn-job");
     assert_eq!(hang["headline"]["needs_operator"], true);
     assert!(120.0 < hang["slow_until_repair_s"]["yarn-job"].as_f64().unwrap(), "{text}");
-    assert!(text.contains("slow: ResourceManager hang"), "{text}");
+    assert!(text.contains("under ResourceManager hang: requests of yarn-job succeed"), "{text}");
     assert!(column(&result["advice"]["fragments"], "file").contains(&json!("yarn-site.xml")));
     assert_holds_when_pasted(&folder, &result);
 }

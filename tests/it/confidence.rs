@@ -41,7 +41,7 @@ fn adds_runs_only_to_the_deciding_cells() {
     let (files, flags) = (ensembles(&folder), "--rto 20s --runs 10 --max-runs 200");
     let (found, text, status) = compare(&folder, &files, flags);
     assert_eq!((runs(&found), status), (json!([10, 40, 10]), 0));
-    assert!(text.starts_with("Recommended: three,") && text.contains("Firm: "), "{text}");
+    assert!(text.starts_with("Recommended: three,") && text.contains("Confirmed: "), "{text}");
 
     let path = |name: &str| folder.path(name).to_string_lossy().into_owned();
     let (replayed, errors, _) = outcome(&["replay", &path("out/manifest.json")]);
@@ -54,7 +54,7 @@ fn adds_runs_only_to_the_deciding_cells() {
     folder.expect(
         "merge shards/shard-1-of-2.jsonl shards/shard-2-of-2.jsonl --out merged",
         0,
-        "Firm: ",
+        "Confirmed: ",
     );
     assert_eq!(folder.read("merged/summary.json"), folder.read("out/summary.json"));
 }
@@ -93,7 +93,7 @@ fn borderline_design_stays_a_contender() {
     let answer = &found["recommendation"];
     assert_eq!(json!([answer["design"], answer["contenders"]]), json!(["three", ["one"]]));
     assert_eq!((runs(&found), status), (json!([80, 60]), 0));
-    assert!(text.starts_with("No firm recommendation"), "{text}");
+    assert!(text.starts_with("Provisional: "), "{text}");
 }
 
 /// The ensembles, with a further disaster that kills their clients.

@@ -96,6 +96,7 @@ mod research_journals;
 mod resources;
 mod run_cache;
 mod runbooks;
+mod same_results;
 mod saved_results;
 mod scenario;
 mod secret_keys;

@@ -119,8 +119,8 @@ fn answer_is_no_surer_than_its_evidence() {
         ];",
     );
     assert_has(&found[0], &["Confirmed on fresh seeds"]);
-    assert_has(&found[1], &["Not firm: there are too many combinations"]);
-    assert_has(&found[2], &["Not firm: a plan for 1,234"]);
+    assert_has(&found[1], &["Provisional: there are too many combinations"]);
+    assert_has(&found[2], &["Provisional: a cheaper plan, for 1,234"]);
     assert_has(&found[3], &["Undecided"]);
     assert_eq!(found[4], "");
 }

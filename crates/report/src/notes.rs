@@ -8,6 +8,8 @@ use crate::format::paint::{Ink, Paint};
 
 /// A reader with half a minute takes in no more.
 const SHOWN_MAX: usize = 3;
+/// A note may concern all but one of 50 applications. The JSON and the page name them all.
+const NAMES_MAX: usize = 8;
 
 /// How a command shows its notes on the screen.
 #[derive(Clone, Copy)]
@@ -42,7 +44,10 @@ pub fn sentence(note: &Note, designs: usize) -> String {
         || 1 < designs && note.kind == NoteKind::Hypothetical
     {
         let mark = if note.kind == NoteKind::Hypothetical { crate::hypothetical::MARK } else { "" };
-        subjects.push(note.designs.join(&format!("{mark}, ")) + mark);
+        let names = note.designs.iter().take(NAMES_MAX).map(|name| format!("{name}{mark}"));
+        let others = note.designs.len().checked_sub(NAMES_MAX).filter(|count| 0 < *count);
+        let others = others.map(|count| format!(" and {count} more")).unwrap_or_default();
+        subjects.push(Vec::from_iter(names).join(", ") + &others);
     }
     subjects.extend(note.disaster.iter().map(|disaster| format!("under {disaster}")));
     let text = match subjects.is_empty() {

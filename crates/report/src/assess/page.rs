@@ -123,6 +123,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
         let phases = phases.map(|one| format!("{} {}", display_label(&one.name), time(one.s)));
         let services = outcome.headline.rto_by_service.iter();
         let services = services.map(|(name, rto)| format!("{name} {}", figure(*rto)));
+        let is_dual_active = outcome.split_brain_grade == Grade::DualActive;
         let has_outage = outcome.headline.rto.kind == FigureKind::Value;
         json!({
             "figures": wording::figures(outcome),
@@ -135,7 +136,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
             "median": figure(outcome.headline_median),
             "full_recovery": figure(outcome.full_recovery.rto),
             "interruptions": outcome.interruptions,
-            "reads_unmeasured": outcome.split_brain_grade == Grade::DualActive && !outcome.stale_reads_measured,
+            "reads_unmeasured": is_dual_active && !outcome.stale_reads_measured,
             "partial": outcome.partial_outage,
             "degraded": outcome.degradation.as_ref().map(wording::degraded),
             "slow": wording::slow(outcome),

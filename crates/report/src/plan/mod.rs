@@ -8,11 +8,13 @@ pub mod text;
 mod wording;
 
 use hadr_core::model::Registry;
-use hadr_plan::outcome::{Outcome, Plan};
+use hadr_plan::outcome::{Outcome, Plan, Risk, RiskKind, Status};
+use hadr_systems::notes::{Note, NoteKind, Notes};
 use serde_json::{Value, json};
 
 use super::compare::page::Language;
 use super::pretty;
+use crate::evidence::Evidence;
 use crate::versions::Versions;
 
 pub const JSON_FILE: &str = "plan.json";
@@ -29,8 +31,17 @@ pub struct Report<'a> {
     /// The estate's file.
     title: &'a str,
     reproduce: String,
+    /// Those of the outcome, and the risks of the plan.
+    notes: Notes,
     /// `hadr.plan/1`.
     pub json: Value,
+}
+
+/// The risks up to slow writes can make a plan unacceptable. The others tell how to operate it.
+fn risk_note(risk: &Risk, plan: &Plan, outcome: &Outcome) -> Note {
+    let kind = if risk.kind <= RiskKind::SlowWrites { NoteKind::Risk } else { NoteKind::Caution };
+    let note = Note::new(kind, wording::PLAIN.unlabelled_risk(risk, plan, outcome));
+    Note { designs: wording::risk_subjects(risk).to_vec(), ..note }
 }
 
 impl<'a> Report<'a> {
@@ -40,11 +51,23 @@ impl<'a> Report<'a> {
         reproduce: String,
         registry: &Registry,
     ) -> Report<'a> {
+        let shown = outcome.plan.as_ref().or(outcome.closest_plan.as_ref());
+        let mut notes = outcome.notes.clone();
+        if let Some(plan) = shown {
+            notes.extend(plan.risks.iter().map(|risk| risk_note(risk, plan, outcome)));
+        }
+        let mut applications = outcome.plan.iter().flat_map(|plan| &plan.applications);
+        let has_targets = outcome.plan.is_none() || applications.any(|it| !it.results.is_empty());
+        let evidence = Evidence::of_answer(outcome.status != Status::Undecided, outcome.is_firm);
+
         let mut json = json!(outcome);
-        (json["schema"], json["estate"]) = (json!("hadr.plan/1"), json!(title));
+        json["schema"] = json!("hadr.plan/1");
+        json["estate"] = json!(title);
         json["reproduce"] = json!(reproduce);
+        json["evidence"] = json!(has_targets.then_some(evidence));
+        crate::notes::write_to(&notes, &mut json);
         Versions::current(registry).write_to(&mut json);
-        Report { outcome, title, reproduce, json }
+        Report { outcome, title, reproduce, notes, json }
     }
 
     /// The plan, or else the closest one.

@@ -11,6 +11,7 @@ use super::wording::{PLAIN, number};
 use super::{Report, scenarios};
 use crate::compare::figures::{exact, figure, time};
 use crate::format::markdown::text;
+use crate::notes::sentence;
 
 /// What to do, and how long it is expected to take.
 type Step = (String, String);
@@ -55,6 +56,12 @@ pub(super) fn runbook(report: &Report<'_>) -> String {
     runbook.unaided();
     runbook.failback();
     runbook.drill();
+    if report.notes.iter().next().is_some() {
+        runbook.text += "## Check before you rely on this\n\n";
+        let notes = report.notes.iter().map(|note| sentence(note, plan.applications.len()));
+        runbook
+            .paragraph(&Vec::from_iter(notes.map(|note| format!("- {}", text(&note)))).join("\n"));
+    }
 
     runbook.text += "## Simulate again\n\nIn this folder:\n\n```sh\n";
     for application in plan.applications.iter().filter(|it| !it.results.is_empty()) {

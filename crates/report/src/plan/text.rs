@@ -13,6 +13,8 @@ use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, figure, paragraph, time};
 use crate::format::columns::table;
 use crate::format::paint::{Ink, Paint};
+use crate::notes::{self, NoteStyle};
+use crate::run::text::TextOptions;
 
 /// The report has those that do not fit.
 const APPLICATIONS_MAX: usize = 6;
@@ -25,17 +27,19 @@ struct Screen<'a> {
     text: String,
 }
 
-pub fn screen(report: &Report<'_>, folder: &Path, paint: Paint) -> String {
+pub fn screen(
+    report: &Report<'_>,
+    folder: &Path,
+    TextOptions { paint, details }: TextOptions,
+) -> String {
     let outcome = report.outcome;
     let mut screen = Screen { outcome, paint, text: String::new() };
     screen.answer();
     if let Some(plan) = report.shown() {
         screen.build(plan);
         screen.figures(plan);
-        screen.section(
-            "Remaining risks",
-            plan.risks.iter().map(|risk| PLAIN.risk(risk, plan, outcome)),
-        );
+        let style = NoteStyle::with_page(paint, plan.applications.len(), details);
+        screen.text += &notes::screen(&report.notes, style);
     }
     if let Some(plan) = &outcome.plan {
         let first = plan.costliest_targets.first().map(|saving| PLAIN.saving(saving, outcome));
@@ -123,25 +127,22 @@ impl Screen<'_> {
         }
     }
 
+    /// A sentence of the catalogue, which the page shows too.
+    fn say(&mut self, ink: Option<Ink>, key: &str, values: &[(&str, &str)]) {
+        self.line(ink, "", &PLAIN.say(key, values));
+    }
+
     fn answer(&mut self) {
         let outcome = self.outcome;
         match (&outcome.plan, outcome.status) {
             (Some(plan), _) => self.confirmation(plan),
             (None, Status::Undecided) => {
-                self.line(
-                    Some(Ink::Doubt),
-                    "",
-                    "Undecided: no option searched is shown to meet the targets.",
-                );
+                self.say(Some(Ink::Doubt), "undecided", &[]);
                 self.open_options();
             }
             (None, Status::Infeasible | Status::Planned) => {
-                let doubt = if outcome.is_firm { "" } else { " (provisional, from too few runs)" };
-                self.line(
-                    Some(Ink::Bad),
-                    "",
-                    &format!("No option searched meets the targets{doubt}."),
-                );
+                let key = if outcome.is_firm { "infeasible" } else { "infeasible-provisionally" };
+                self.say(Some(Ink::Bad), key, &[]);
                 self.section("Targets in conflict", PLAIN.conflict_paragraphs(outcome).into_iter());
             }
         }
@@ -160,45 +161,27 @@ impl Screen<'_> {
     fn confirmation(&mut self, plan: &Plan) {
         let outcome = self.outcome;
         let cost = PLAIN.money(plan.annual_cost, outcome);
-        self.line(Some(Ink::Good), "", &format!("Cheapest of the options searched: {cost} a year"));
+        self.say(Some(Ink::Good), "cheapest-searched", &[("cost", &cost)]);
         let confidence = outcome.search.confidence;
         let [share, level] = [confidence.share_percent(), confidence.level_percent()].map(number);
         let runs = plan.applications.iter().flat_map(|it| &it.results).map(|it| it.runs).min();
-        match (plan.verdict, runs) {
-            (_, None) => self.line(
-                Some(Ink::Doubt),
-                "",
-                "No RTO or RPO target is set, so no disaster was tested.",
-            ),
-            (TargetVerdict::Met, _) => {
-                let text = format!(
-                    "Confirmed on fresh seeds: each RTO and RPO holds in {share}% of runs, at \
-                     {level}% confidence."
-                );
-                self.line(None, "", &text);
+        let doubt = Some(Ink::Doubt);
+        match runs {
+            None => self.say(doubt, "nothing-tested", &[]),
+            Some(_) if plan.verdict == TargetVerdict::Met => {
+                self.say(None, "confirmed-fresh", &[("share", &share), ("level", &level)]);
             }
-            (_, Some(runs)) => {
-                let text = format!(
-                    "Provisional: the targets held with --runs {runs}, which is too few to \
-                     confirm them."
-                );
-                self.line(Some(Ink::Doubt), "", &text);
-            }
+            Some(runs) => self.say(doubt, "too-few-runs", &[("runs", &runs.to_string())]),
         }
-        if let Some(least) = outcome.search.least_possible_cost.filter(|it| *it < plan.annual_cost)
-        {
-            let text =
-                format!("Not firm: a plan for {} is not ruled out.", PLAIN.money(least, outcome));
-            self.line(Some(Ink::Doubt), "", &text);
+
+        let cheaper = outcome.search.least_possible_cost.filter(|it| *it < plan.annual_cost);
+        if let Some(cost) = cheaper {
+            self.say(doubt, "cheaper-possible", &[("cost", &PLAIN.money(cost, outcome))]);
             self.open_options();
         } else if !outcome.search.is_complete {
-            self.line(
-                Some(Ink::Doubt),
-                "",
-                "Not firm: there are too many combinations to try all.",
-            );
+            self.say(doubt, "search-incomplete", &[]);
         } else if !outcome.is_firm && plan.verdict == TargetVerdict::Met {
-            self.line(Some(Ink::Doubt), "", "Not firm: too few runs ruled out a cheaper option.");
+            self.say(doubt, "rejected-provisionally", &[]);
         }
     }
 
@@ -210,9 +193,9 @@ impl Screen<'_> {
             open.iter().map(|it| PLAIN.rejection(it)),
         );
         if open.iter().any(|it| it.verdict.is_provisional()) {
-            self.line(None, "  ", "A higher --max-runs may decide those that are too close.");
+            self.line(None, "  ", &PLAIN.say("more-runs", &[]));
         } else if open.is_empty() {
-            self.line(None, "", "The search has reached its limit; merge similar applications.");
+            self.say(None, "search-limit", &[]);
         }
     }
 

@@ -41,6 +41,12 @@ pub(super) struct ConflictText {
     remedy: String,
 }
 
+/// None if the risk's text is a whole sentence about the plan rather than about its applications.
+pub(super) fn risk_subjects(risk: &Risk) -> &[String] {
+    let is_general = matches!(risk.kind, RiskKind::Investigation | RiskKind::SlowFirstCopy);
+    if is_general { &[] } else { &risk.applications }
+}
+
 /// With at most three decimals.
 pub(super) fn number(value: f64) -> String {
     format!("{value:.3}").trim_end_matches('0').trim_end_matches('.').to_owned()
@@ -70,7 +76,7 @@ impl Wording {
         Wording { names_max: NAMES_MAX, ..self }
     }
 
-    fn say(self, key: &str, values: &[(&str, &str)]) -> String {
+    pub(super) fn say(self, key: &str, values: &[(&str, &str)]) -> String {
         let template = texts::find(key, self.language).unwrap_or(key);
         texts::fill(&template.replace('\u{a0}', self.unit_space()), values)
     }
@@ -249,6 +255,14 @@ impl Wording {
     }
 
     pub(super) fn risk(self, risk: &Risk, plan: &Plan, outcome: &Outcome) -> String {
+        let text = self.unlabelled_risk(risk, plan, outcome);
+        match risk_subjects(risk) {
+            [] => text,
+            names => self.labelled(&self.names(names), &text),
+        }
+    }
+
+    pub(super) fn unlabelled_risk(self, risk: &Risk, plan: &Plan, outcome: &Outcome) -> String {
         // Only the texts of a slow first copy and of degraded requests name a time.
         let longest = if risk.kind == RiskKind::SlowFirstCopy {
             plan.sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s).max()
@@ -262,10 +276,7 @@ impl Wording {
             text.push(' ');
             text += &self.say("cost-to-avoid", &[("cost", &self.money(cost, outcome))]);
         }
-
-        // These texts are whole sentences about the plan rather than about its applications.
-        let is_general = matches!(risk.kind, RiskKind::Investigation | RiskKind::SlowFirstCopy);
-        if is_general { text } else { self.labelled(&self.names(&risk.applications), &text) }
+        text
     }
 
     pub(super) fn saving(self, saving: &Saving, outcome: &Outcome) -> String {

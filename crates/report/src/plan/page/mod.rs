@@ -42,6 +42,8 @@ fn translated<Text: Serialize>(compose: impl Fn(Wording) -> Text) -> Value {
 fn data(report: &Report<'_>) -> Value {
     let outcome = report.outcome;
     let mut data = report.json.clone();
+    // The risks have a section of their own, because they are translated.
+    data["notes"] = json!(outcome.notes);
     data["conflicts_text"] = translated(|wording| wording.conflicts(outcome));
     for (index, rejection) in outcome.rejected.iter().enumerate() {
         let entry = &mut data["rejected"][index];

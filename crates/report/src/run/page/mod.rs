@@ -36,7 +36,7 @@ pub fn page_with(
     charts: Option<serde_json::Value>,
 ) -> String {
     let mut data = data::data(record, trace);
-    crate::notes::write_to(notes, &mut data["run"]);
+    data["notes"] = serde_json::json!(notes);
     data["metrics"] = charts.into();
     PAGE.render(&record.scenario, Language::English, &data)
 }

@@ -15,7 +15,6 @@ function head() {
     ),
     ...violations(),
     ...run.gaps.map(gap => make('div', `incomplete: ${gap}`, 'inconclusive')),
-    ...run.warnings.map(({ message }) => make('div', `warning: ${message}`, 'inconclusive')),
     make('div', ['reproduce: ', make('code', run.reproduce)]),
   );
 }

@@ -32,12 +32,5 @@ function renderAssumptions() {
     ];
   });
   const headings = ['assumption', 'value', 'basis', 'source'].map(key => say(key));
-  const simplifications = warningsOfKind('simplification').map(text => make('li', text));
-  const count = simplifications.length;
-  fill('assumptions', [
-    make('h2', say('assumptions')),
-    dataTable(headings, rows, ''),
-    count ? make('h3', say('simplifications', { count }), '', { id: 'simplifications' }) : null,
-    make('ul', simplifications),
-  ]);
+  fill('assumptions', [make('h2', say('assumptions')), dataTable(headings, rows, '')]);
 }

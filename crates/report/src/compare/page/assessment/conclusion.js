@@ -52,7 +52,7 @@ function recommendationText(recommendation) {
   return [none, ...restores, say('closest', values)];
 }
 
-/** Says whether the choice is firm. @param {Recommendation} recommendation */
+/** Says whether the choice is confirmed. @param {Recommendation} recommendation */
 function confidenceText(recommendation) {
   if (!areSet(currentTargets)) return null;
   const { design, firm, contenders } = recommendation.for_other_classes ?? recommendation;
@@ -103,23 +103,9 @@ function tradeOffText() {
   ];
 }
 
-/** Each distinct warning, after the designs that it concerns. @param {string} kind */
-function warningsOfKind(kind) {
-  const warnings = (data.summary.warnings ?? []).filter(warning => warning.kind === kind);
-  return groupBy(warnings, warning => warning.message).map(group => {
-    const names = unique(group.map(warning => called(warning.architecture)));
-    const scope = names.length < designs.length ? names.join(say('comma')) + say('colon') : '';
-    return scope + group[0].message;
-  });
-}
-
 function resultWarnings() {
   /** @type {Content[]} */
-  const warnings = ['not-modelled', 'ignored-setting'].flatMap(warningsOfKind);
-  if (designs.some(isHypothetical)) warnings.unshift(say('hypothetical-note'));
-  const count = warningsOfKind('simplification').length;
-  if (count)
-    warnings.push(make('a', say('simplifications', { count }), '', { href: '#simplifications' }));
+  const warnings = [];
   for (const { architecture, link_carries_percent: percent } of assessment.designs) {
     if (percent === null) continue;
     warnings.push(say('link-too-slow', { design: called(architecture), percent }));
@@ -127,8 +113,6 @@ function resultWarnings() {
   warnings.push(...assessment.designs.flatMap(designWarnings));
   const release = data.summary.simulated_by;
   if (release) warnings.unshift(say('simulated-by', { version: release.version }));
-  const skipped = assessment.cells.filter(cell => cell.status === 'not-injected').length;
-  if (skipped && !assessment.no_fault_injected) warnings.push(say('cells-skipped', { skipped }));
   return warnings.map(text => make('li', [make('i', '', 'is long'), make('span', text)]));
 }
 

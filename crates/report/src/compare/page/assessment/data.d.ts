@@ -271,7 +271,6 @@ declare const data: {
     runs: number;
     assessment: Assessment;
     simulated_by?: { version: string };
-    warnings?: { architecture: string; kind: string; message: string }[];
     destroyed_data?: {
       architecture: string;
       disaster: string;

@@ -1,0 +1,120 @@
+//! The same scenario and seeds give the same figures and notes in `plan`, `assess` and `compare`.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::cli::Folder;
+
+/// The standby's mirror and consumers give notes from the runs, and the setting one from the design.
+const ESTATE: &str = r#"
+config = "server.properties"
+site = [{ name = "main" }, { name = "far", distance = "1,000 km" }]
+
+[[application]]
+name = "events"
+uses = ["kafka"]
+data = "18 TB"
+daily_change = "1 TB"
+rto = "4 h"
+rpo = "1 min"
+write_latency = "10 ms"
+"#;
+const SCENARIO: &str = "plan/scenarios/events.toml";
+/// The plan screens its designs on seeds 0 and 1.
+const SEEDS: &str = "--seed 2 --runs 2";
+
+fn json(folder: &Folder, command: &str, file: &str) -> Value {
+    let (status, text) = folder.run(command);
+    assert!([0, 1, 3].contains(&status), "{command}: {text}");
+    serde_json::from_str(&folder.read(file)).unwrap()
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().unwrap()
+}
+
+fn compare(folder: &Folder, disasters: &[String]) -> Value {
+    let disasters = disasters.join(" ");
+    let command = format!("compare {SCENARIO} {disasters} {SEEDS} --rto 4h --rpo 1m --out compare");
+    json(folder, &command, "compare/summary.json")
+}
+
+fn cell<'a>(comparison: &'a Value, disaster: &str) -> &'a Value {
+    let mut cells = list(&comparison["assessment"]["cells"]).iter();
+    cells.find(|cell| cell["disaster"] == disaster).expect(disaster)
+}
+
+/// The notes on the scenario and on the runs of `disasters`. The other kinds describe what a command
+/// has added itself.
+fn shared_notes(result: &Value, disasters: &[&str]) -> BTreeSet<[String; 3]> {
+    let own_kinds = ["risk", "caution", "assumption", "definition"];
+    let notes = list(&result["notes"]).iter().filter(|note| {
+        note["disaster"].as_str().is_none_or(|name| disasters.contains(&name))
+            && own_kinds.iter().all(|kind| note["kind"] != *kind)
+    });
+    notes.map(|note| ["kind", "disaster", "text"].map(|field| note[field].to_string())).collect()
+}
+
+fn assert_plan_agrees(folder: &Folder, plan: &Value) {
+    let header = folder.read(SCENARIO);
+    let files = header.split_whitespace().filter(|word| word.starts_with("builtin/disasters/"));
+    let comparison = compare(folder, &Vec::from_iter(files.map(str::to_owned)));
+
+    let results = list(&plan["plan"]["applications"][0]["results"]);
+    let disasters = Vec::from_iter(results.iter().map(|it| it["disaster"].as_str().unwrap()));
+    assert!(5 < disasters.len());
+    for (result, disaster) in results.iter().zip(&disasters) {
+        let cell = cell(&comparison, disaster);
+        assert_eq!(result["rto"]["figure"], cell["headline"]["rto"]["tail"], "{disaster}");
+        assert_eq!(result["rpo"]["worst"], cell["rpo"], "{disaster}");
+        assert_eq!(result["split_brain_grade"], cell["split_brain_grade"], "{disaster}");
+    }
+    let notes = shared_notes(plan, &disasters);
+    assert!(!notes.is_empty());
+    assert_eq!(notes, shared_notes(&comparison, &disasters));
+    assert_eq!([&plan["evidence"], &comparison["evidence"]], ["provisional"; 2]);
+}
+
+fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
+    // `assess` moves the clients out of a rack or site before it fails, which is another scenario.
+    let failures = list(&assessment["failures"]).iter();
+    let failures = Vec::from_iter(failures.filter(|it| it["before"]["class"] == "host"));
+    let names = Vec::from_iter(failures.iter().map(|it| it["name"].as_str().unwrap()));
+    assert!(2 < names.len());
+    let files = failures.iter().enumerate().map(|(at, failure)| {
+        let text = format!(
+            "name = {}\nfault = [{}]\n",
+            failure["name"],
+            failure["fault"].as_str().unwrap()
+        );
+        folder.file(&format!("failure-{at}.toml"), &text)
+    });
+    let comparison = compare(folder, &Vec::from_iter(files));
+
+    for (failure, name) in failures.iter().zip(&names) {
+        let (own, cell) = (&failure["before"], cell(&comparison, name));
+        assert_eq!(own["headline"]["rto"], cell["headline"]["rto"]["tail"], "{name}");
+        assert_eq!(own["headline_median"], cell["headline"]["rto"]["median"], "{name}");
+        assert_eq!(own["headline"]["rto_phases"], cell["headline_phases"], "{name}");
+        for field in ["rto", "rto_phases", "rpo", "split_brain_grade"] {
+            assert_eq!(own[field], cell[field], "{field} of {name}");
+        }
+    }
+    let notes = shared_notes(assessment, &names);
+    assert!(!notes.is_empty());
+    assert_eq!(notes, shared_notes(&comparison, &names));
+    assert_eq!([&assessment["evidence"], &comparison["evidence"]], ["provisional"; 2]);
+}
+
+#[test]
+fn plan_and_assess_agree_with_compare() {
+    let folder = Folder::new();
+    folder.file("server.properties", super::kafka::SERVER);
+    folder.file("estate.toml", ESTATE);
+    let plan = json(&folder, "plan estate.toml --runs 2 --out plan", "plan/plan.json");
+    assert_plan_agrees(&folder, &plan);
+
+    let command = format!("assess {SCENARIO} {SEEDS} --rto 4h --rpo 1m --out assess");
+    assert_assessment_agrees(&folder, &json(&folder, &command, "assess/assessment.json"));
+}
