@@ -125,7 +125,7 @@ fn graph_has_every_host_of_a_sampled_cluster() {
     folder.file("conf/workers", &lines(""));
     let masters = "master1 /dc/a\nmaster2 /dc/b\nmaster3 /dc/b\n";
     folder.file("conf/topology.data", &(lines(" /dc/c") + masters));
-    let (text, result) = assess(&folder, "conf --rto 9d", 0);
+    let (text, result) = assess(&folder, "conf --rto 9d --details", 0);
     assert!(text.contains("9 of 100 DataNodes"), "{text}");
     // Three of 100 DataNodes are in each pipeline.
     let lost = &failure(&result, "DataNode host loss")["before"];

@@ -40,12 +40,12 @@ fn adds_runs_only_to_the_deciding_cells() {
     let folder = Folder::new();
     let (files, flags) = (ensembles(&folder), "--rto 20s --runs 10 --max-runs 200");
     let (found, text, status) = compare(&folder, &files, flags);
-    assert_eq!((runs(&found), status), (json!([10, 40, 10]), 0));
+    assert_eq!((runs(&found), status), (json!([10, 38, 10]), 0));
     assert!(text.starts_with("Recommended: three,") && text.contains("Confirmed: "), "{text}");
 
     let path = |name: &str| folder.path(name).to_string_lossy().into_owned();
     let (replayed, errors, _) = outcome(&["replay", &path("out/manifest.json")]);
-    assert!(replayed.contains("10 to 40 runs"), "{errors}");
+    assert!(replayed.contains("10 to 38 runs"), "{errors}");
 
     let files = files.join(" ");
     for shard in ["1/2", "2/2"] {

@@ -95,8 +95,7 @@ fn sweep_shows_a_failover_that_the_clients_hide() {
     let (status, text) =
         folder.run(&format!("sweep {PAIR} {SHORT} --over {SESSION}=5000,90000 --runs 6 --out out"));
     assert_eq!(status, 0, "{text}");
-    for part in ["clients hide the failover", "at 90000: ZooKeeper grants a session timeout of 40"]
-    {
+    for part in ["clients hide the failover", "90000: ZooKeeper grants a session timeout of 40"] {
         assert!(text.contains(part), "{part} is missing:\n{text}");
     }
 

@@ -216,7 +216,7 @@ fn run_and_compare_report_lag_and_repeats() {
     let folder = Folder::new();
     let case = "builtin/cases/kafka/mirror/stopped.toml";
     let (_, text) = folder.run(&format!("run {case} --mode sparse"));
-    assert!(text.contains("mirror1 was up to 13") && text.contains("twice"), "{text}");
+    assert!(text.contains("mirror1 was up to 2.2 min") && text.contains("twice"), "{text}");
 
     let (_, json) = folder.run(&format!("run {case} --mode sparse --format json"));
     let run: serde_json::Value = serde_json::from_str(&json).unwrap();

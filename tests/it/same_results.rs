@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::cli::Folder;
 
-/// The standby's mirror and consumers give notes from the runs, and the setting one from the design.
+/// The standby's mirror and the consumers give notes.
 const ESTATE: &str = r#"
 config = "server.properties"
 site = [{ name = "main" }, { name = "far", distance = "1,000 km" }]
@@ -19,10 +19,12 @@ daily_change = "1 TB"
 rto = "4 h"
 rpo = "1 min"
 write_latency = "10 ms"
+targets.logical = { rto = "1 d", rpo = "1 d" }
 "#;
 const SCENARIO: &str = "plan/scenarios/events.toml";
 /// The plan screens its designs on seeds 0 and 1.
 const SEEDS: &str = "--seed 2 --runs 2";
+const TARGETS: &str = "--rto 4h --rpo 1m --rto logical=1d --rpo logical=1d";
 
 fn json(folder: &Folder, command: &str, file: &str) -> Value {
     let (status, text) = folder.run(command);
@@ -36,7 +38,7 @@ fn list(value: &Value) -> &[Value] {
 
 fn compare(folder: &Folder, disasters: &[String]) -> Value {
     let disasters = disasters.join(" ");
-    let command = format!("compare {SCENARIO} {disasters} {SEEDS} --rto 4h --rpo 1m --out compare");
+    let command = format!("compare {SCENARIO} {disasters} {SEEDS} {TARGETS} --out compare");
     json(folder, &command, "compare/summary.json")
 }
 
@@ -45,8 +47,8 @@ fn cell<'a>(comparison: &'a Value, disaster: &str) -> &'a Value {
     cells.find(|cell| cell["disaster"] == disaster).expect(disaster)
 }
 
-/// The notes on the scenario and on the runs of `disasters`. The other kinds describe what a command
-/// has added itself.
+/// The notes on the scenario and on the runs of `disasters`. The other kinds describe what a
+/// command has added itself.
 fn shared_notes(result: &Value, disasters: &[&str]) -> BTreeSet<[String; 3]> {
     let own_kinds = ["risk", "caution", "assumption", "definition"];
     let notes = list(&result["notes"]).iter().filter(|note| {
@@ -117,4 +119,55 @@ fn plan_and_assess_agree_with_compare() {
 
     let command = format!("assess {SCENARIO} {SEEDS} --rto 4h --rpo 1m --out assess");
     assert_assessment_agrees(&folder, &json(&folder, &command, "assess/assessment.json"));
+}
+
+#[test]
+fn plan_shows_the_simplifications_of_its_models() {
+    let folder = Folder::new();
+    let estate = ESTATE.replace("config = \"server.properties\"", "");
+    let estate = estate.replace(r#"["kafka"]"#, r#"["hdfs", "hive"]"#).replace("10 ms", "1 s");
+    folder.file("estate.toml", &estate.replace("1 min", "4 h"));
+
+    let (_, screen) = folder.run("plan estate.toml --runs 1 --details --out plan");
+    let files = ["plan.json", "report.html", "runbook.md"];
+    let written = files.map(|name| folder.read(&format!("plan/{name}")));
+    for text in written.iter().chain([&screen]) {
+        let words = Vec::from_iter(text.split_whitespace()).join(" ");
+        assert!(words.contains("starts without a Metastore or ZooKeeper in the model"), "{screen}");
+    }
+}
+
+#[test]
+fn one_run_confirms_nothing() {
+    let folder = Folder::new();
+    let (_, screen) = folder.run("assess --runs 1 --rto 2m --out out");
+    let result: Value = serde_json::from_str(&folder.read("out/assessment.json")).unwrap();
+
+    assert!(screen.contains("provisional") && !screen.contains("confirmed"), "{screen}");
+    assert_ne!(result["evidence"], "confirmed");
+}
+
+#[test]
+fn a_verdict_that_full_recovery_would_change_gets_a_note() {
+    let folder = Folder::new();
+    folder.file(
+        "six.toml",
+        r#"include = ["builtin/architectures/stock-qjm.toml"]
+           topology.roles.datanode = 6
+           workload = [{ service = "hdfs-write", clients = 3, pace = "3s" }]"#,
+    );
+    let loss = r#"[[fault]]
+        kind = "power-loss"
+        target = "datanode"
+        pick = "first"
+        at = "10s"
+        until = "never""#;
+    folder.file("loss.toml", loss);
+
+    let command = "compare six.toml loss.toml --runs 2 --rto 30s --out out";
+    let note = "with --full-recovery, which counts slow requests too";
+    folder.expect(command, 0, note);
+    folder.expect(&format!("{command} --quiet --format json"), 0, note);
+    let (status, screen) = folder.run(&format!("{command} --full-recovery"));
+    assert!(status == 1 && !screen.contains(note), "{screen}");
 }
