@@ -17,7 +17,7 @@ use super::campaign::was_interrupted;
 use super::common::print_stderr;
 use super::compare::CompareArgs;
 use super::{Failure, Outcome, locations};
-use crate::compare::grid::{BASELINE, Design};
+use crate::compare::grid::{BASELINE, LoadedDesign};
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 
@@ -27,7 +27,7 @@ pub(super) fn report(
     args: &CompareArgs,
     summary: &Summary,
     assessment: &Assessment,
-    designs: &[Design],
+    designs: &[LoadedDesign],
     vocabulary: &Vocabulary,
 ) -> Outcome {
     let scenarios = designs.iter().map(|design| &design.scenario);
@@ -95,7 +95,7 @@ pub(super) fn report(
 fn baseline_result(
     baseline: &str,
     comparison: &Judgement,
-    designs: &[Design],
+    designs: &[LoadedDesign],
     vocabulary: &Vocabulary,
 ) -> TestResult {
     let design = designs.iter().find(|design| design.scenario.name == comparison.architecture);
@@ -180,7 +180,7 @@ fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
 }
 
 /// One result for each cell that has objectives.
-fn objectives(summary: &Summary, designs: &[Design]) -> Vec<TestResult> {
+fn objectives(summary: &Summary, designs: &[LoadedDesign]) -> Vec<TestResult> {
     let results = summary.cells.iter().filter_map(|cell| {
         let design = designs.iter().find(|design| design.scenario.name == cell.architecture)?;
         let missed = cell.missed.iter().map(|missed| missed.claim.clone());
@@ -201,9 +201,9 @@ fn objectives(summary: &Summary, designs: &[Design]) -> Vec<TestResult> {
 }
 
 /// Inconclusive results for designs that have objectives but no applicable disaster.
-fn unevaluated(gate: &Gate, designs: &[Design]) -> Vec<TestResult> {
+fn unevaluated(gate: &Gate, designs: &[LoadedDesign]) -> Vec<TestResult> {
     let is_unevaluated =
-        |design: &&Design| gate.unevaluated_designs.contains(&design.scenario.name);
+        |design: &&LoadedDesign| gate.unevaluated_designs.contains(&design.scenario.name);
     let results = designs.iter().filter(is_unevaluated).map(|design| TestResult {
         name: format!("{}: objectives", design.scenario.name),
         file: design.file.clone(),

@@ -17,7 +17,7 @@ use super::Failure;
 use super::campaign::{interrupt_flag, was_interrupted};
 use super::common::print_stderr;
 use super::compare::CompareArgs;
-use crate::compare::grid::{Design, Grid};
+use crate::compare::grid::{Grid, LoadedDesign};
 use crate::files::Disk;
 use crate::load::{apply_disaster, design_overrides, read_first_meaning, read_scenario};
 
@@ -114,7 +114,7 @@ pub(super) fn screen_designs(
 /// Returns `None` if interrupted.
 fn screen_design(
     args: &CompareArgs,
-    (design, disaster): (&Design, Option<&Disaster>),
+    (design, disaster): (&LoadedDesign, Option<&Disaster>),
     under: &str,
     registry: &Registry,
 ) -> Result<Option<Screened>, Failure> {

@@ -10,7 +10,7 @@ use hadr_runner::Watch;
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
 
-use super::grid::Design;
+use super::grid::LoadedDesign;
 use crate::error::{Error, catch_panic};
 
 /// One run of a design without faults.
@@ -43,13 +43,13 @@ impl FaultFreeCheck<'_> {
 
 /// Checks a design after a comparison. It is run again only if a service acknowledged nothing.
 pub(crate) fn check_availability(
-    design: &Design,
+    design: &LoadedDesign,
     comparison: &Comparison,
     registry: &Registry,
     cache: &RunCache,
     reproduce: &str,
 ) -> Result<(), Error> {
-    let Design { scenario, file, .. } = design;
+    let LoadedDesign { scenario, file, .. } = design;
     if !scenario.is_architecture() || !has_idle_service(comparison, &scenario.name) {
         return Ok(());
     }

@@ -16,7 +16,7 @@ use hadr_scenario::{Document, Vocabulary};
 use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use super::availability::check_availability;
-use super::grid::{Design, Grid};
+use super::grid::{Grid, LoadedDesign};
 use super::replicate::Replicator;
 use super::spec::CompareSpec;
 use crate::Error;
@@ -85,7 +85,10 @@ impl<'a> Driver<'a> {
     }
 
     /// Fails with the first design that has a service down even without faults.
-    pub(crate) fn check_designs(&self, runs: &Comparison) -> Result<(), (&'a Design, Box<Error>)> {
+    pub(crate) fn check_designs(
+        &self,
+        runs: &Comparison,
+    ) -> Result<(), (&'a LoadedDesign, Box<Error>)> {
         let Replicator { evaluator: Evaluator { registry, cache, .. }, reproduce, .. } =
             &self.replicator;
         let mut designs = self.grid.designs.iter().filter(|_| !self.spec.is_from_other_release);

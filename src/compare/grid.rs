@@ -37,20 +37,20 @@ pub(crate) struct Grid {
     pub(crate) scenarios: Vec<Option<Arc<Scenario>>>,
     /// For each cell, the command that reproduces a run, without the seed.
     pub(crate) commands: Vec<String>,
-    pub(crate) designs: Vec<Design>,
+    pub(crate) designs: Vec<LoadedDesign>,
     pub(crate) disasters: Vec<Disaster>,
     /// A likely mistake in the input that does not prevent the comparison.
     pub(crate) warning: Option<String>,
 }
 
 /// A design with its source file and overrides.
-pub(crate) struct Design {
+pub(crate) struct LoadedDesign {
     pub(crate) scenario: Scenario,
     pub(crate) file: String,
     pub(crate) sets: Vec<String>,
 }
 
-impl Design {
+impl LoadedDesign {
     /// The command that reproduces a run, without the seed.
     pub(crate) fn command(&self, under: Option<&str>) -> String {
         run_command(&self.scenario, &self.file, under, &self.sets)
@@ -60,7 +60,7 @@ impl Design {
 /// Replaces each design whose name meant another in the first release, if the disasters need that
 /// one. A design is replaced whole, so that its recovery times, price and latency belong together.
 fn restore_first_meanings<'a>(
-    designs: &mut [Design],
+    designs: &mut [LoadedDesign],
     disasters: impl Iterator<Item = &'a Disaster> + Clone,
     vocabulary: &Vocabulary,
 ) {
@@ -107,13 +107,13 @@ impl Grid {
             // An objective that the baseline misses must not fail the change that fixes it.
             let scenario =
                 Scenario { name: BASELINE.to_string(), objectives: Vec::new(), ..baseline };
-            designs.push(Design { scenario, file: file.clone(), sets: Vec::new() });
+            designs.push(LoadedDesign { scenario, file: file.clone(), sets: Vec::new() });
         }
         for (document, file) in documents(spec, &files, &vocabulary)?.into_iter().zip(&files) {
             match document {
                 Document::Scenario(scenario) => {
                     let (file, sets) = (file.clone(), spec.sets.clone());
-                    designs.push(Design { scenario: *scenario, file, sets });
+                    designs.push(LoadedDesign { scenario: *scenario, file, sets });
                 }
                 Document::Disaster(disaster) => disasters.push((disaster, file)),
             }
@@ -126,7 +126,7 @@ impl Grid {
         designs.iter_mut().for_each(|design| spec.mode.apply(&mut design.scenario));
         check_outage_thresholds(&spec.fail_if_worse, &designs)?;
         let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
-        let mut add = |design: &Design, applied: (&str, Option<SimDuration>), scenario| {
+        let mut add = |design: &LoadedDesign, applied: (&str, Option<SimDuration>), scenario| {
             let scenario: Result<Scenario, String> = scenario;
             let (disaster, every) = applied;
             let hash = scenario.as_ref().map(|scenario| scenario.hash);
@@ -139,12 +139,12 @@ impl Grid {
             });
             scenarios.push(scenario.ok().map(Arc::new));
         };
-        let is_architecture = |design: &&Design| design.scenario.is_architecture();
-        let is_gated = |design: &&Design| {
+        let is_architecture = |design: &&LoadedDesign| design.scenario.is_architecture();
+        let is_gated = |design: &&LoadedDesign| {
             !spec.fail_if_worse.is_empty() || !design.scenario.objectives.is_empty()
         };
         if let Some((_, disaster)) = disasters.first()
-            && let Some(Design { file, .. }) =
+            && let Some(LoadedDesign { file, .. }) =
                 designs.iter().filter(is_gated).find(|design| !is_architecture(design))
         {
             let hint = "remove its [[fault]] entries or omit the disaster";
@@ -153,7 +153,8 @@ impl Grid {
             )));
         }
         let mut warning = None;
-        if let Some(Design { file, .. }) = designs.iter().filter(is_gated).rfind(is_architecture)
+        if let Some(LoadedDesign { file, .. }) =
+            designs.iter().filter(is_gated).rfind(is_architecture)
             && disasters.is_empty()
         {
             let message =
@@ -255,11 +256,11 @@ fn documents(
 
 /// Rejects an RTO gate if a design has a higher outage threshold than the baseline (the first
 /// design).
-fn check_outage_thresholds(criteria: &[Criterion], designs: &[Design]) -> Result<(), Error> {
+fn check_outage_thresholds(criteria: &[Criterion], designs: &[LoadedDesign]) -> Result<(), Error> {
     let of_rto = criteria
         .iter()
         .any(|criterion| !matches!(criterion, Criterion::Rpo | Criterion::SplitBrain));
-    let threshold = |design: &Design| design.scenario.run.noticeable;
+    let threshold = |design: &LoadedDesign| design.scenario.run.noticeable;
     let before = threshold(&designs[0]);
     let Some(design) = designs.iter().find(|design| of_rto && before < threshold(design)) else {
         return Ok(());

@@ -13,7 +13,7 @@ use hadr_runner::Record;
 use hadr_scenario::{Document, Loaded, Vocabulary, load};
 
 use super::driver::Driver;
-use super::grid::Design;
+use super::grid::LoadedDesign;
 use crate::Error;
 use crate::files::Disk;
 use crate::load::design_overrides;
@@ -64,7 +64,7 @@ impl Driver<'_> {
     }
 }
 
-fn check_design(design: &Design, vocabulary: &Vocabulary) -> Result<CheckReport, Error> {
+fn check_design(design: &LoadedDesign, vocabulary: &Vocabulary) -> Result<CheckReport, Error> {
     let loaded = load(&design.file, &design_overrides(&design.sets), &Disk, vocabulary)?;
     let Loaded { document: Document::Scenario(scenario), said, .. } = &loaded else {
         return Err(Error::InvalidInput(format!(

@@ -8,7 +8,7 @@ use hadr_faults::Fault;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::Scenario;
 
-use super::design::Design;
+use super::target::FuzzTarget;
 use crate::Error;
 use crate::error::catch_panic;
 
@@ -24,7 +24,7 @@ pub(super) fn fencing_faults(design: &Scenario) -> Vec<(String, Vec<String>)> {
     vec![command("failure"), command("hang")]
 }
 
-impl Design {
+impl FuzzTarget {
     /// Schedules that pause or isolate a program between its decision and its write, for longer
     /// than any session. Random faults rarely hit that millisecond.
     pub(super) fn leader_pauses(&self) -> Result<Vec<Vec<Fault>>, Error> {

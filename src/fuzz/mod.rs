@@ -15,11 +15,11 @@
 #![warn(missing_docs)]
 
 pub(crate) mod accepted;
-pub(crate) mod design;
 mod external;
 pub(crate) mod runbook;
 mod single_servers;
 pub(crate) mod store;
+pub(crate) mod target;
 
 use std::fmt;
 use std::path::PathBuf;
@@ -28,7 +28,7 @@ use hadr_campaign::pool::Pool;
 use hadr_core::model::{Registry, System};
 pub use hadr_faults::draw::Rare;
 
-use self::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions};
+use self::target::{BATCH_RUNS, FuzzTarget, SearchOptions, TargetSpec};
 use crate::error::{Error, catch_panic};
 
 /// A builder for a fuzzing campaign. The [module documentation](crate::fuzz) has an example.
@@ -148,17 +148,17 @@ impl Fuzz {
     /// # Panics
     /// Panics if a run panics. Its fault schedule is saved like a finding.
     pub fn check(&self) -> Result<(), Finding> {
-        let spec = DesignSpec {
+        let spec = TargetSpec {
             file: &self.file,
             sets: &self.sets,
             injected_bugs: &self.injected_bugs,
             reproduce: format!("a test of {}, base seed {}", self.file, self.base_seed),
             folder: &self.folder,
         };
-        let mut design = Design::open(spec, self.registry.clone()).map_err(Finding::of)?;
-        design.events_max = self.events_max;
+        let mut target = FuzzTarget::open(spec, self.registry.clone()).map_err(Finding::of)?;
+        target.events_max = self.events_max;
         if let Some(file) = &self.accepted {
-            design.accept(file).map_err(Finding::of)?;
+            target.accept(file).map_err(Finding::of)?;
         }
         let options = SearchOptions {
             base_seed: self.base_seed,
@@ -170,17 +170,17 @@ impl Fuzz {
             also: &self.also,
         };
         let pool = Pool::of(None);
-        let campaign = design.search(options, &pool).map_err(Finding::of)?;
-        let findings = design.findings(&campaign);
+        let campaign = target.search(options, &pool).map_err(Finding::of)?;
+        let findings = target.findings(&campaign);
         let Some((found, group)) = findings.first() else {
-            let inconclusive = catch_panic(design.reproduce.clone(), || design.doubt(&campaign));
+            let inconclusive = catch_panic(target.reproduce.clone(), || target.doubt(&campaign));
             let inconclusive = inconclusive.map_err(Finding::of)?;
             return inconclusive
                 .map_or(Ok(()), |reason| Err(Finding::Inconclusive(reason.to_string())));
         };
         let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
-        let stored = design.store(found, &group.cause, &pool).map_err(|failure| {
-            design.store_after_failure(&campaign.report.breaking, None);
+        let stored = target.store(found, &group.cause, &pool).map_err(|failure| {
+            target.store_after_failure(&campaign.report.breaking, None);
             let reason = Finding::of(failure);
             Finding::BadInput(format!(
                 "{reason}\ncould not save a minimized schedule for {property}: {claim}"

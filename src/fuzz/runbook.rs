@@ -9,7 +9,7 @@ use hadr_faults::draw::{FaultSpace, final_supervision};
 use hadr_scenario::Scenario;
 use hadr_scenario::internal::{RunbookList, fuzzed_runbook};
 
-use super::design::Design;
+use super::target::FuzzTarget;
 use crate::error::{Error, catch_panic};
 
 /// Whether every run of a campaign has this fault of the scenario: it is a set-up step, or it
@@ -30,7 +30,7 @@ pub(super) fn has_untested_step(scenario: &Scenario, report: &FuzzReport) -> boo
     coverage(scenario, report).iter().any(is_untested)
 }
 
-impl Design {
+impl FuzzTarget {
     /// The coverage of each step of the fuzzed runbook. Empty if there is none.
     pub(crate) fn step_coverage(&self, report: &FuzzReport) -> Vec<StepCoverage> {
         self.as_written().map(|scenario| coverage(&scenario, report)).unwrap_or_default()

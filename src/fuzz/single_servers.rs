@@ -2,10 +2,10 @@
 
 use hadr_scenario::internal::fuzzed_runbook;
 
-use super::design::Design;
+use super::target::FuzzTarget;
 use crate::Error;
 
-impl Design {
+impl FuzzTarget {
     /// A note about the roles that could be redundant but have one server. Their loss is an outage
     /// by design, so the fuzzer never removes them, and a pass says nothing about it.
     pub(crate) fn single_servers(&self) -> Result<Option<String>, Error> {

@@ -25,7 +25,7 @@ use hadr_scenario::redact::Redactor;
 use hadr_scenario::serialize;
 use hadr_scenario::syntax::overlay::redacted_overlay;
 
-use super::design::Design;
+use super::target::FuzzTarget;
 use crate::files::authorship::Kind;
 use crate::files::stamp::stamped;
 use crate::files::{Disk, write_file};
@@ -66,7 +66,7 @@ struct Verified {
     record: Record,
 }
 
-impl Design {
+impl FuzzTarget {
     /// The smallest case that fails for the same cause.
     fn shrink(&self, found: &FailingRun, cause: &Cause, pool: &Pool<'_>) -> Result<Shrunk, Error> {
         // The reference design lacks the injected bugs of the cause, or else the upstream bugs.
@@ -99,12 +99,12 @@ impl Design {
         if self.injected_bugs.is_empty() {
             return Ok(None);
         }
-        let violates = |design: &Design, seed| {
-            let result = CaseRunner::new(&|sets| design.warm(sets, seed)).judge(case);
+        let violates = |target: &FuzzTarget, seed| {
+            let result = CaseRunner::new(&|sets| target.warm(sets, seed)).judge(case);
             let mut violations = result.iter().flat_map(|result| &result.violations);
             violations.any(|violation| violation.property == found.violation.property)
         };
-        let reference = Design { injected_bugs: Vec::new(), ..self.clone() };
+        let reference = FuzzTarget { injected_bugs: Vec::new(), ..self.clone() };
         coincidence(
             found.seed,
             [&|seed| violates(&reference, seed), &|seed| violates(self, seed)],
@@ -174,11 +174,11 @@ impl Design {
     pub(crate) fn store_aborted(&self, aborted: &AbortedRun) -> Error {
         let AbortedRun { seed, plan, is_unplanted, panicked, .. } = aborted;
         let bugs = if *is_unplanted { Vec::new() } else { self.injected_bugs.clone() };
-        let design = Design { injected_bugs: bugs, ..self.clone() };
+        let target = FuzzTarget { injected_bugs: bugs, ..self.clone() };
         let case = unminimised(plan);
         let description = [panicked.message.as_str(), "a run"];
         let reproduce =
-            match design.write(&case, &self.finding(COMPLETION_PROPERTY, *seed), description) {
+            match target.write(&case, &self.finding(COMPLETION_PROPERTY, *seed), description) {
                 Ok(path) => replay_command(&path),
                 // Report the panic rather than the write error.
                 Err(_) => self.reproduce.clone(),
@@ -192,16 +192,16 @@ impl Design {
         &self,
         all: &[RunawayRun],
     ) -> Result<Option<String>, Error> {
-        let Some(design) = self.in_subdirectory(ABORTED_DIR) else { return Ok(None) };
+        let Some(target) = self.in_subdirectory(ABORTED_DIR) else { return Ok(None) };
         let description = ["the fuzzer aborted this run at the event limit", "a run"];
         for RunawayRun { seed, plan } in all {
-            design.write(
+            target.write(
                 &unminimised(plan),
                 &self.finding(COMPLETION_PROPERTY, *seed),
                 description,
             )?;
         }
-        Ok(design.saved_message("runs aborted at the event limit", all.len()))
+        Ok(target.saved_message("runs aborted at the event limit", all.len()))
     }
 
     /// Saves unminimised violating schedules and verifies each from its file.
@@ -210,14 +210,14 @@ impl Design {
         all: &[FailingRun],
         pool: &Pool<'_>,
     ) -> Result<Option<String>, Error> {
-        let Some(design) = self.in_subdirectory(UNSHRUNK_DIR) else { return Ok(None) };
+        let Some(target) = self.in_subdirectory(UNSHRUNK_DIR) else { return Ok(None) };
         let store_nth = |nth: usize| {
             let (found, mut case) = (&all[nth], unminimised(&all[nth].plan));
-            design.write_verified(&mut case, found, ("a run", None), Watch::default()).map(drop)
+            target.write_verified(&mut case, found, ("a run", None), Watch::default()).map(drop)
         };
         let written = pool.run(all.len(), store_nth).map_err(|panicked| self.failure(&panicked))?;
         written.into_iter().collect::<Result<(), Error>>()?;
-        Ok(design.saved_message("violating runs before minimization", all.len()))
+        Ok(target.saved_message("violating runs before minimization", all.len()))
     }
 
     /// Saves violating runs after a campaign has failed. Ignores errors so that they do not mask
@@ -230,10 +230,10 @@ impl Design {
 
     /// A copy that writes unminimised runs to a subdirectory. Returns `None` with injected bugs,
     /// because such files would attribute violations to them without verification.
-    fn in_subdirectory(&self, folder: &str) -> Option<Design> {
+    fn in_subdirectory(&self, folder: &str) -> Option<FuzzTarget> {
         self.injected_bugs
             .is_empty()
-            .then(|| Design { folder: self.folder.join(folder), ..self.clone() })
+            .then(|| FuzzTarget { folder: self.folder.join(folder), ..self.clone() })
     }
 
     fn saved_message(&self, what: &str, saved: usize) -> Option<String> {

@@ -8,7 +8,7 @@ use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;
-use crate::choice::{Choice, Frame, Links, REMOTE, RemoteBackups, Resumption};
+use crate::choice::{Choice, Links, REMOTE, RemoteBackups, Resumption, SiteSetup};
 use crate::design::{Shape, System};
 use crate::estate::{Application, Estate, Measure, Targets};
 
@@ -176,27 +176,32 @@ impl Route {
 }
 
 /// The time to fill the copies that cross a link, with the bandwidth that the daily change leaves.
-pub(crate) fn first_copy_time(subjects: &[Subject<'_>], link: usize, gbit_s: f64) -> SimDuration {
-    let copied_tb = subjects.iter().map(|subject| {
-        let copies = subject.copies_by_link().filter(|(own, _)| *own == link).count();
-        copies as f64 * subject.application.data_tb
+pub(crate) fn first_copy_time(
+    deployments: &[Deployment<'_>],
+    link: usize,
+    gbit_s: f64,
+) -> SimDuration {
+    let copied_tb = deployments.iter().map(|deployment| {
+        let copies = deployment.copies_by_link().filter(|(own, _)| *own == link).count();
+        copies as f64 * deployment.application.data_tb
     });
-    let mean_gbit_s: f64 = subjects.iter().map(|subject| subject.mean_link_use()[link]).sum();
+    let mean_gbit_s: f64 =
+        deployments.iter().map(|deployment| deployment.mean_link_use()[link]).sum();
     transfer_time(copied_tb.sum(), gbit_s - mean_gbit_s)
 }
 
-/// One application under one choice.
+/// One application, deployed with one choice of protection.
 #[derive(Clone, Copy)]
-pub(crate) struct Subject<'a> {
+pub(crate) struct Deployment<'a> {
     pub(crate) estate: &'a Estate,
     pub(crate) application: &'a Application,
-    pub(crate) frame: &'a Frame,
+    pub(crate) setup: &'a SiteSetup,
     pub(crate) choice: Choice,
 }
 
-impl Subject<'_> {
+impl Deployment<'_> {
     pub(crate) fn shape(&self) -> Shape {
-        self.choice.shape(self.estate, self.application, self.frame)
+        self.choice.shape(self.estate, self.application, self.setup)
     }
 
     pub(crate) fn is_outside_region(&self, site: Option<usize>) -> bool {
@@ -211,13 +216,13 @@ impl Subject<'_> {
             Disaster::SiteLoss | Disaster::Isolation if choice.is_stretched => Some(unaided),
             Disaster::SiteLoss => self.after_loss(Queue::SiteRebuilt, Queue::SiteCold),
             Disaster::RegionLoss
-                if choice.is_stretched && self.is_outside_region(self.frame.partner) =>
+                if choice.is_stretched && self.is_outside_region(self.setup.partner) =>
             {
                 Some(unaided)
             }
             Disaster::RegionLoss => self
                 .after_loss(Queue::RegionRebuilt, Queue::RegionCold)
-                .filter(|_| self.is_outside_region(self.frame.remote)),
+                .filter(|_| self.is_outside_region(self.setup.remote)),
             Disaster::Isolation => Some(self.during_isolation()),
             Disaster::StandbyLoss if choice.resumption == Resumption::ActiveActive => {
                 Some(self.failover())
@@ -256,7 +261,7 @@ impl Subject<'_> {
     }
 
     fn failover_time(&self) -> SimDuration {
-        if self.frame.is_automatic { DETECTION } else { self.manual_failover() }
+        if self.setup.is_automatic { DETECTION } else { self.manual_failover() }
     }
 
     fn failover(&self) -> Route {
@@ -326,7 +331,7 @@ impl Subject<'_> {
     /// The link of each copy in another site, and whether it is a replica rather than a backup.
     pub(crate) fn copies_by_link(&self) -> impl Iterator<Item = (usize, bool)> {
         let copies = [
-            self.choice.is_stretched.then(|| (self.frame.partner_link(), true)),
+            self.choice.is_stretched.then(|| (self.setup.partner_link(), true)),
             self.choice.is_replicated().then_some((REMOTE, true)),
             self.choice.has_remote_backups().then_some((REMOTE, false)),
         ];

@@ -34,9 +34,9 @@ impl Protection {
 /// The compute capacity of a standby that is scaled up only after a disaster.
 pub(crate) const SMALL_STANDBY: f64 = 0.25;
 
-/// What all applications share. Sites are indexes into the estate's.
+/// The sites and failover rules that all applications share. Sites are indexes into the estate's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Frame {
+pub(crate) struct SiteSetup {
     /// The other half of the stretched clusters.
     pub(crate) partner: Option<usize>,
     /// The site of the standbys and of the off-site backups.
@@ -54,9 +54,9 @@ pub(crate) type Links = [f64; 2];
 pub(crate) const REMOTE: usize = 0;
 pub(crate) const PARTNER: usize = 1;
 
-impl Frame {
-    /// Simple frames come first, so that they win ties.
-    pub(crate) fn all(estate: &Estate, timeouts: [Timeouts; 2]) -> Vec<Frame> {
+impl SiteSetup {
+    /// Simple setups come first, so that they win ties.
+    pub(crate) fn all(estate: &Estate, timeouts: [Timeouts; 2]) -> Vec<SiteSetup> {
         let sites = || [None].into_iter().chain((1..estate.sites.len()).map(Some));
         let mut failovers = vec![(false, false, false), (true, false, true), (true, true, true)];
         // Without leases, an isolated site keeps accepting writes after its users have left.
@@ -64,13 +64,13 @@ impl Frame {
             failovers.extend([(true, false, false), (true, true, false)]);
         }
 
-        let mut frames = Vec::new();
+        let mut setups = Vec::new();
         for timeouts in timeouts {
             let partners = sites()
                 .filter(|site| site.is_none_or(|at| estate.can_stretch_to(&estate.sites[at])));
             for (partner, remote) in partners.flat_map(|one| sites().map(move |two| (one, two))) {
                 let usable = failovers.iter().filter(|(runs, ..)| !runs || remote.is_some());
-                frames.extend(usable.map(|&(has_standbys, is_automatic, has_leases)| Frame {
+                setups.extend(usable.map(|&(has_standbys, is_automatic, has_leases)| SiteSetup {
                     partner,
                     remote,
                     has_standbys,
@@ -80,7 +80,7 @@ impl Frame {
                 }));
             }
         }
-        frames
+        setups
     }
 
     pub(crate) const fn has_witness(&self) -> bool {
@@ -128,8 +128,8 @@ pub(crate) struct Choice {
 }
 
 impl Choice {
-    /// The choices that `frame` has the sites for. Simple ones come first, so that they win ties.
-    pub(crate) fn all(application: &Application, frame: &Frame) -> Vec<Choice> {
+    /// The choices that `setup` has the sites for. Simple ones come first, so that they win ties.
+    pub(crate) fn all(application: &Application, setup: &SiteSetup) -> Vec<Choice> {
         use Resumption::{ActiveActive, ColdSite, Rebuild, SmallStandby, Standby};
         let mut choices = Vec::new();
         for is_stretched in [false, true] {
@@ -146,28 +146,28 @@ impl Choice {
                 }
             }
         }
-        choices.retain(|choice| choice.is_possible(application, frame));
+        choices.retain(|choice| choice.is_possible(application, setup));
         choices
     }
 
-    fn is_possible(&self, application: &Application, frame: &Frame) -> bool {
+    fn is_possible(&self, application: &Application, setup: &SiteSetup) -> bool {
         // Every Kudu voter stores the data, so a witness cannot be one.
-        let can_stretch = frame.partner.is_some() && !application.systems.has(System::Kudu);
-        let is_apart = !self.is_stretched || frame.partner != frame.remote;
+        let can_stretch = setup.partner.is_some() && !application.systems.has(System::Kudu);
+        let is_apart = !self.is_stretched || setup.partner != setup.remote;
         let can_resume = match self.resumption {
             Resumption::Rebuild => true,
             Resumption::ColdSite => self.has_remote_backups() && is_apart,
-            Resumption::Standby => frame.has_standbys && is_apart,
+            Resumption::Standby => setup.has_standbys && is_apart,
             Resumption::SmallStandby => {
-                frame.has_standbys
+                setup.has_standbys
                     && is_apart
                     && SMALL_STANDBY < application.capacity_after_failover
             }
-            Resumption::ActiveActive => frame.has_standbys && !self.is_stretched,
+            Resumption::ActiveActive => setup.has_standbys && !self.is_stretched,
         };
         can_resume
             && (can_stretch || !self.is_stretched)
-            && (frame.remote.is_some() || !self.has_remote_backups())
+            && (setup.remote.is_some() || !self.has_remote_backups())
             && application.protections.contains(&self.protection())
     }
 
@@ -209,21 +209,26 @@ impl Choice {
         }
     }
 
-    pub(crate) fn shape(&self, estate: &Estate, application: &Application, frame: &Frame) -> Shape {
+    pub(crate) fn shape(
+        &self,
+        estate: &Estate,
+        application: &Application,
+        setup: &SiteSetup,
+    ) -> Shape {
         let km = |site: Option<usize>| site.map_or(0, |site| estate.sites[site].km);
         Shape {
             systems: application.systems,
             home: match self.is_stretched {
-                true => Home::Stretched { km: km(frame.partner) },
+                true => Home::Stretched { km: km(setup.partner) },
                 false => Home::SingleSite,
             },
             standby: self.standby_kind().map(|kind| Standby {
                 kind,
-                km: km(frame.remote),
-                is_automatic: frame.is_automatic && self.is_replicated(),
-                has_leases: frame.has_leases && self.is_replicated(),
+                km: km(setup.remote),
+                is_automatic: setup.is_automatic && self.is_replicated(),
+                has_leases: setup.has_leases && self.is_replicated(),
             }),
-            timeouts: frame.timeouts,
+            timeouts: setup.timeouts,
         }
     }
 }
@@ -231,7 +236,7 @@ impl Choice {
 /// One complete plan.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Candidate {
-    pub(crate) frame: Frame,
+    pub(crate) setup: SiteSetup,
     pub(crate) links: Links,
     /// By application.
     pub(crate) choices: Vec<Choice>,

@@ -4,12 +4,12 @@ use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
-use crate::arithmetic::{ISOLATION, Source, Subject, seconds};
+use crate::arithmetic::{Deployment, ISOLATION, Source, seconds};
 use crate::choice::Candidate;
+use crate::constraints::Evidence;
 use crate::cost::link_options;
 use crate::design::{Home, Shape, System, Timeouts, one_way_latency};
 use crate::estate::{Estate, Measure, Target, Targets, ladder};
-use crate::lessons::Evidence;
 use crate::outcome::{Cause, Conflict, Limit};
 use crate::search::{Query, Search};
 
@@ -208,13 +208,13 @@ fn slow_first_copy(search: &Search<'_>, relaxed: &[Targets]) -> Option<Conflict>
     let estate = search.estate;
     let allowed = relaxed[0].get(Target::FIRST_COPY);
     let asked = Some(estate.first_copy()).filter(|asked| *asked != allowed)?;
-    let Candidate { frame, choices, .. } = &search.cheapest(Query::of(relaxed)).candidate?;
+    let Candidate { setup, choices, .. } = &search.cheapest(Query::of(relaxed)).candidate?;
     let uses =
         Vec::from_iter(estate.applications.iter().zip(choices).map(|(application, choice)| {
-            Subject { estate, application, frame, choice: *choice }.first_copy_use(asked)
+            Deployment { estate, application, setup, choice: *choice }.first_copy_use(asked)
         }));
 
-    frame.link_sites().into_iter().enumerate().find_map(|(link, site)| {
+    setup.link_sites().into_iter().enumerate().find_map(|(link, site)| {
         let (gbit_s, _) = *link_options(estate, site).last()?;
         let needed: f64 = uses.iter().map(|used| used[link]).sum();
         let site = estate.sites[site.filter(|_| gbit_s < needed)?].name.clone();
@@ -247,10 +247,12 @@ fn synchronous_latency(search: &Search<'_>, members: &[Member]) -> Option<Cause>
     let round_trip = one_way_latency(km).times(2);
     let is_near =
         members.iter().any(|(_, target, limit)| target.class.is_none() && round_trip < *limit);
-    Some(match search.lessons.about(shape, Evidence::Firm).write_latency().filter(|_| is_near) {
-        Some(p99) => Cause::SimulatedLatency { site, km, p99_s: Seconds(p99) },
-        None => Cause::SynchronousLatency { site, km, round_trip_s: Seconds(round_trip) },
-    })
+    Some(
+        match search.constraints.about(shape, Evidence::Firm).write_latency().filter(|_| is_near) {
+            Some(p99) => Cause::SimulatedLatency { site, km, p99_s: Seconds(p99) },
+            None => Cause::SynchronousLatency { site, km, round_trip_s: Seconds(round_trip) },
+        },
+    )
 }
 
 fn computed_cause(estate: &Estate, members: &[Member]) -> Cause {

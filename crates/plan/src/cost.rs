@@ -12,8 +12,8 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use crate::PlanError;
-use crate::arithmetic::{COPY_INTERVALS, Subject, whole};
-use crate::choice::{Choice, Frame, RemoteBackups, Resumption};
+use crate::arithmetic::{COPY_INTERVALS, Deployment, whole};
+use crate::choice::{Choice, RemoteBackups, Resumption, SiteSetup};
 use crate::design::{DesignParams, Home, Shape, Standby, Timeouts, load_text};
 use crate::estate::{Application, Estate, Site};
 
@@ -94,13 +94,13 @@ impl Costs {
         // Explanations also search beyond the limit on distance.
         let mut unlimited = estate.clone();
         unlimited.options.synchronous_km = u64::MAX;
-        let frames = Frame::all(&unlimited, [Timeouts::Default, Timeouts::Tuned]);
+        let setups = SiteSetup::all(&unlimited, [Timeouts::Default, Timeouts::Tuned]);
         let mut all = Vec::new();
         for application in &estate.applications {
             let mut fleets = BTreeMap::new();
-            for frame in &frames {
-                for choice in Choice::all(application, frame) {
-                    let layout = layout(&choice, frame);
+            for setup in &setups {
+                for choice in Choice::all(application, setup) {
+                    let layout = layout(&choice, setup);
                     if let Entry::Vacant(entry) = fleets.entry(layout) {
                         entry.insert(fleet(application, &choice, layout.is_automatic)?);
                     }
@@ -112,8 +112,8 @@ impl Costs {
     }
 
     /// The fleet of the application at `index`, with the cost of its backups.
-    pub(crate) fn of_application(&self, index: usize, subject: &Subject<'_>) -> Fleet {
-        let Subject { estate, application, choice, frame } = subject;
+    pub(crate) fn of_application(&self, index: usize, deployment: &Deployment<'_>) -> Fleet {
+        let Deployment { estate, application, choice, setup } = deployment;
         let immutable = 1.0 + estate.options.immutability_surcharge;
         let local = if choice.has_local_backups { immutable } else { 0.0 };
         let remote = match choice.remote_backups {
@@ -121,22 +121,22 @@ impl Costs {
             RemoteBackups::Immutable => immutable,
             RemoteBackups::Mutable => 1.0,
         };
-        let retention = subject.retention();
+        let retention = deployment.retention();
         let tb = backup_size_tb(application.data_tb, application.daily_change_tb, retention);
 
-        let mut fleet = self.0[index][&layout(choice, frame)];
+        let mut fleet = self.0[index][&layout(choice, setup)];
         fleet.cost.object_storage =
             whole((local + remote) * tb * object_storage_per_tb(&estate.prices));
         fleet
     }
 }
 
-fn layout(choice: &Choice, frame: &Frame) -> Layout {
+fn layout(choice: &Choice, setup: &SiteSetup) -> Layout {
     Layout {
         is_stretched: choice.is_stretched,
         resumption: choice.resumption,
         // Without a running standby, there is nothing to fail over to automatically.
-        is_automatic: frame.is_automatic && choice.is_replicated(),
+        is_automatic: setup.is_automatic && choice.is_replicated(),
     }
 }
 
@@ -182,17 +182,17 @@ fn prices_for(estate: &Estate, application: &Application, choice: &Choice) -> Pr
 }
 
 /// The sites and the staff.
-pub(crate) fn of_frame(estate: &Estate, frame: &Frame) -> CostParts {
+pub(crate) fn of_setup(estate: &Estate, setup: &SiteSetup) -> CostParts {
     let prices = &estate.prices;
-    let has_standby_site = frame.has_standbys && frame.remote != frame.partner;
-    let data_centres = 1 + usize::from(frame.partner.is_some()) + usize::from(has_standby_site);
+    let has_standby_site = setup.has_standbys && setup.remote != setup.partner;
+    let data_centres = 1 + usize::from(setup.partner.is_some()) + usize::from(has_standby_site);
     // One team runs all production clusters, and another all standbys.
-    let teams = 1 + usize::from(frame.has_standbys);
-    let people = people(prices, data_centres, teams, frame.is_automatic);
+    let teams = 1 + usize::from(setup.has_standbys);
+    let people = people(prices, data_centres, teams, setup.is_automatic);
 
     let mut parts = CostParts::default();
     parts.staff = whole(people * prices.staff.annual_cost);
-    parts.facilities = whole(facility_cost(prices, data_centres, frame.has_witness().into()));
+    parts.facilities = whole(facility_cost(prices, data_centres, setup.has_witness().into()));
     parts
 }
 

@@ -52,7 +52,7 @@ pub(crate) fn assumptions(estate: &Estate) -> Assumptions {
 
 pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
     let Answer { finalist: Finalist { candidate, parts }, search, .. } = answer;
-    let (estate, frame) = (search.estate, &candidate.frame);
+    let (estate, setup) = (search.estate, &candidate.setup);
     let targets = Vec::from_iter(parts.iter().map(|part| part.targets));
     let applications = Vec::from_iter((0..parts.len()).map(|at| {
         let mut plan = application(answer, at);
@@ -61,7 +61,7 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
     }));
     let sites = sites(answer);
 
-    let mut total = cost::of_frame(estate, frame);
+    let mut total = cost::of_setup(estate, setup);
     total.network = sites.iter().flat_map(|site| &site.link).map(|link| link.annual_cost).sum();
     let shared_cost = cost::total(&total);
     applications.iter().for_each(|application| cost::add(&mut total, &application.cost));
@@ -78,11 +78,11 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
         verdict: verdicts.max().unwrap_or(TargetVerdict::Met),
         cost: total,
         shared_cost,
-        witness_km: frame.has_witness().then_some(estate.options.witness_km),
-        failover: frame
+        witness_km: setup.has_witness().then_some(estate.options.witness_km),
+        failover: setup
             .has_standbys
-            .then_some(Failover { is_automatic: frame.is_automatic, has_leases: frame.has_leases }),
-        timeouts: frame.timeouts,
+            .then_some(Failover { is_automatic: setup.is_automatic, has_leases: setup.has_leases }),
+        timeouts: setup.timeouts,
         required_settings: required_settings(answer),
         risks: risks::of(answer, &applications, &sites),
         costliest_targets: answer.savings.to_vec(),
@@ -94,10 +94,10 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
 
 fn required_settings(answer: &Answer<'_>) -> Vec<RequiredSetting> {
     let mut users: BTreeMap<_, Vec<String>> = BTreeMap::new();
-    for Part { settings, subject, .. } in &answer.finalist.parts {
+    for Part { settings, deployment, .. } in &answer.finalist.parts {
         for setting in settings {
             let names = users.entry((setting.section, &setting.key, &setting.value)).or_default();
-            names.push(subject.application.name.clone());
+            names.push(deployment.application.name.clone());
         }
     }
     let own = &answer.search.estate.configuration;
@@ -113,36 +113,36 @@ fn required_settings(answer: &Answer<'_>) -> Vec<RequiredSetting> {
 fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
     let Answer { finalist: Finalist { candidate, parts }, search: Search { estate, .. }, .. } =
         answer;
-    let frame = &candidate.frame;
+    let setup = &candidate.setup;
     let any = |holds: fn(&Part<'_>) -> bool| parts.iter().any(holds);
     let link = |site: usize| {
-        let link = frame.link_sites().iter().position(|end| *end == Some(site))?;
+        let link = setup.link_sites().iter().position(|end| *end == Some(site))?;
         let gbit_s = candidate.links[link];
         let options = cost::link_options(estate, Some(site));
-        let mean_gbit_s: f64 = parts.iter().map(|part| part.subject.mean_link_use()[link]).sum();
-        let subjects = Vec::from_iter(parts.iter().map(|part| part.subject));
+        let mean_gbit_s: f64 = parts.iter().map(|part| part.deployment.mean_link_use()[link]).sum();
+        let deployments = Vec::from_iter(parts.iter().map(|part| part.deployment));
         Some(LinkPlan {
             gbit_s: gbit_s.is_finite().then_some(gbit_s),
             existing_gbit_s: estate.sites[site].link.map(|link| link.gbit_s),
             annual_cost: options.into_iter().find(|option| option.0 == gbit_s)?.1,
-            peak_gbit_s: parts.iter().map(|part| part.subject.link_use()[link]).sum(),
+            peak_gbit_s: parts.iter().map(|part| part.deployment.link_use()[link]).sum(),
             mean_gbit_s,
             first_copy_s: gbit_s
                 .is_finite()
-                .then(|| Seconds(first_copy_time(&subjects, link, gbit_s))),
+                .then(|| Seconds(first_copy_time(&deployments, link, gbit_s))),
         })
     };
 
     let all = estate.sites.iter().enumerate().map(|(at, site)| {
-        let is_remote = frame.remote == Some(at);
-        let has_backups = at == 0 && any(|it| it.subject.choice.has_local_backups)
-            || is_remote && any(|it| it.subject.choice.has_remote_backups());
+        let is_remote = setup.remote == Some(at);
+        let has_backups = at == 0 && any(|it| it.deployment.choice.has_local_backups)
+            || is_remote && any(|it| it.deployment.choice.has_remote_backups());
         let roles = [
             (at == 0, SiteRole::Production),
-            (frame.partner == Some(at), SiteRole::Partner),
-            (is_remote && frame.has_standbys, SiteRole::Standby),
+            (setup.partner == Some(at), SiteRole::Partner),
+            (is_remote && setup.has_standbys, SiteRole::Standby),
             (
-                is_remote && any(|it| it.subject.choice.resumption == Resumption::ColdSite),
+                is_remote && any(|it| it.deployment.choice.resumption == Resumption::ColdSite),
                 SiteRole::ColdSite,
             ),
             (has_backups, SiteRole::Backups),
@@ -160,14 +160,15 @@ fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
 
 fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
     let (part, passed) = (&answer.finalist.parts[at], &answer.results[at]);
-    let (subject, choice, application) =
-        (&part.subject, part.subject.choice, part.subject.application);
-    let site = |site: Option<usize>| site.map(|site| subject.estate.sites[site].name.clone());
-    let (remote, has_files) = (site(subject.frame.remote), application.systems.has(System::Hdfs));
+    let (deployment, choice, application) =
+        (&part.deployment, part.deployment.choice, part.deployment.application);
+    let site = |site: Option<usize>| site.map(|site| deployment.estate.sites[site].name.clone());
+    let (remote, has_files) =
+        (site(deployment.setup.remote), application.systems.has(System::Hdfs));
     let backup = |site, interval, is_immutable| BackupPlan {
         site,
         interval_s: Seconds(interval),
-        retention_s: Seconds(subject.retention()),
+        retention_s: Seconds(deployment.retention()),
         is_immutable,
     };
     let is_immutable = choice.remote_backups == RemoteBackups::Immutable;
@@ -193,7 +194,7 @@ fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
         }
     });
     let latency = passed.write_latency.clone();
-    let fleet = answer.search.costs.of_application(at, subject);
+    let fleet = answer.search.costs.of_application(at, deployment);
     ApplicationPlan {
         name: application.name.clone(),
         protection: choice.protection(),
@@ -203,7 +204,7 @@ fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
         annual_cost: cost::total(&fleet.cost),
         cost: fleet.cost,
         servers: fleet.servers,
-        partner_site: site(subject.frame.partner).filter(|_| choice.is_stretched),
+        partner_site: site(deployment.setup.partner).filter(|_| choice.is_stretched),
         standby: remote.clone().filter(|_| choice.is_replicated()).map(|site| StandbyPlan {
             site,
             is_active: choice.resumption == Resumption::ActiveActive,

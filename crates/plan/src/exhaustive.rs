@@ -2,15 +2,15 @@
 
 use hadr_core::engine::time::SimDuration;
 
-use crate::arithmetic::{Subject, first_copy_time};
-use crate::choice::{Candidate, Choice, Frame};
+use crate::arithmetic::{Deployment, first_copy_time};
+use crate::choice::{Candidate, Choice, SiteSetup};
+use crate::constraints::Constraints;
 use crate::cost::{self, Costs};
 use crate::design::Timeouts;
 use crate::estate::Estate;
 use crate::finalist::Finalist;
-use crate::lab::Lab;
-use crate::lessons::Lessons;
 use crate::search::load;
+use crate::simulator::Simulator;
 use crate::verdicts::{Stop, test};
 use crate::{Environment, PlanError, Sampling};
 
@@ -18,41 +18,42 @@ use crate::{Environment, PlanError, Sampling};
 pub(crate) fn all_candidates(estate: &Estate, costs: &Costs) -> Vec<Candidate> {
     let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
     let mut all = Vec::new();
-    for frame in &Frame::all(estate, [Timeouts::Default, Timeouts::Tuned]) {
+    for setup in &SiteSetup::all(estate, [Timeouts::Default, Timeouts::Tuned]) {
         let mut combinations = vec![Vec::new()];
         for application in &estate.applications {
-            let subjects =
-                Vec::from_iter(Choice::all(application, frame).into_iter().map(|choice| Subject {
+            let deployments = Vec::from_iter(
+                Choice::all(application, setup).into_iter().map(|choice| Deployment {
                     estate,
                     application,
-                    frame,
+                    setup,
                     choice,
-                }));
+                }),
+            );
             let extended = |start: &Vec<_>| {
-                Vec::from_iter(subjects.iter().map(|one| [&start[..], &[*one]].concat()))
+                Vec::from_iter(deployments.iter().map(|one| [&start[..], &[*one]].concat()))
             };
             combinations = combinations.iter().flat_map(extended).collect();
         }
 
-        let [remote, partner] = frame.link_sites().map(|site| cost::link_options(estate, site));
-        for subjects in combinations {
-            let own = subjects
+        let [remote, partner] = setup.link_sites().map(|site| cost::link_options(estate, site));
+        for deployments in combinations {
+            let own = deployments
                 .iter()
                 .enumerate()
                 .map(|(at, it)| cost::total(&costs.of_application(at, it).cost));
-            let fixed = own.sum::<u64>() + cost::total(&cost::of_frame(estate, frame));
+            let fixed = own.sum::<u64>() + cost::total(&cost::of_setup(estate, setup));
             for (one, two) in
                 remote.iter().flat_map(|one| partner.iter().map(move |two| (one, two)))
             {
                 let links = [one.0, two.0];
                 let suffices = |link: usize| {
-                    load(subjects.iter().map(Subject::link_use), links, link) <= 1.0
-                        && first_copy_time(&subjects, link, links[link]) <= first_copy_max
+                    load(deployments.iter().map(Deployment::link_use), links, link) <= 1.0
+                        && first_copy_time(&deployments, link, links[link]) <= first_copy_max
                 };
                 if suffices(0) && suffices(1) {
-                    let choices = subjects.iter().map(|subject| subject.choice).collect();
+                    let choices = deployments.iter().map(|deployment| deployment.choice).collect();
                     all.push(Candidate {
-                        frame: *frame,
+                        setup: *setup,
                         links,
                         choices,
                         annual_cost: fixed + one.1 + two.1,
@@ -75,10 +76,11 @@ pub fn exhaustive_cost(
     sampling: &Sampling,
     environment: &Environment<'_>,
 ) -> Result<Option<u64>, PlanError> {
-    let mut lab = Lab::new(environment, sampling.confidence);
-    for candidate in all_candidates(estate, &Costs::of(estate, &lab.vocabulary)?) {
-        let finalist = Finalist::new(estate, &candidate, &estate.targets(), &Lessons::default());
-        match test(&finalist, &sampling.rule(), &[], &mut lab) {
+    let mut simulator = Simulator::new(environment, sampling.confidence);
+    for candidate in all_candidates(estate, &Costs::of(estate, &simulator.vocabulary)?) {
+        let finalist =
+            Finalist::new(estate, &candidate, &estate.targets(), &Constraints::default());
+        match test(&finalist, &sampling.rule(), &[], &mut simulator) {
             Ok(_) => return Ok(Some(candidate.annual_cost)),
             Err(Stop::Error(error)) => return Err(error),
             Err(Stop::Rejected { .. } | Stop::Deferred) => {}

@@ -6,14 +6,14 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::serialize::text;
 
 use crate::Disaster;
-use crate::arithmetic::{BACKUP_INTERVALS, COPY_INTERVALS, Restore, Route, Source, Subject};
+use crate::arithmetic::{BACKUP_INTERVALS, COPY_INTERVALS, Deployment, Restore, Route, Source};
 use crate::choice::{Candidate, REMOTE, RemoteBackups, Resumption};
+use crate::constraints::{Constraints, Evidence};
 use crate::design::{
     DesignParams, REGION_KM, Setting, Shape, Timeouts, duration_text, required_settings,
     tuned_settings,
 };
 use crate::estate::{Estate, Measure, Targets};
-use crate::lessons::{Evidence, Lessons};
 use crate::search::load;
 
 impl Estate {
@@ -59,7 +59,7 @@ impl Computed {
 
 /// One application of a finalist.
 pub(crate) struct Part<'a> {
-    pub(crate) subject: Subject<'a>,
+    pub(crate) deployment: Deployment<'a>,
     pub(crate) targets: Targets,
     pub(crate) copy_interval: SimDuration,
     pub(crate) snapshot_interval: SimDuration,
@@ -84,24 +84,24 @@ impl<'a> Finalist<'a> {
         estate: &'a Estate,
         candidate: &'a Candidate,
         targets: &[Targets],
-        lessons: &Lessons,
+        constraints: &Constraints,
     ) -> Finalist<'a> {
-        let subjects = estate.applications.iter().zip(&candidate.choices);
-        let subjects = Vec::from_iter(subjects.map(|(application, choice)| Subject {
+        let deployments = estate.applications.iter().zip(&candidate.choices);
+        let deployments = Vec::from_iter(deployments.map(|(application, choice)| Deployment {
             estate,
             application,
-            frame: &candidate.frame,
+            setup: &candidate.setup,
             choice: *choice,
         }));
-        let load = load(subjects.iter().map(Subject::link_use), candidate.links, REMOTE);
-        let context = Context { subjects: &subjects, targets, candidate, load };
-        let parts = (0..subjects.len()).map(|at| context.part(at, lessons)).collect();
+        let load = load(deployments.iter().map(Deployment::link_use), candidate.links, REMOTE);
+        let context = Context { deployments: &deployments, targets, candidate, load };
+        let parts = (0..deployments.len()).map(|at| context.part(at, constraints)).collect();
         Finalist { candidate, parts }
     }
 }
 
 struct Context<'a, 'b> {
-    subjects: &'b [Subject<'a>],
+    deployments: &'b [Deployment<'a>],
     targets: &'b [Targets],
     candidate: &'a Candidate,
     /// Of the remote link.
@@ -110,26 +110,26 @@ struct Context<'a, 'b> {
 
 impl<'a> Context<'a, '_> {
     fn routes(&self, at: usize) -> Vec<(Disaster, Option<Route>)> {
-        let subject = &self.subjects[at];
-        let disasters = Disaster::for_design(&subject.shape(), &self.targets[at]).into_iter();
-        disasters.map(|disaster| (disaster, subject.route(disaster))).collect()
+        let deployment = &self.deployments[at];
+        let disasters = Disaster::for_design(&deployment.shape(), &self.targets[at]).into_iter();
+        disasters.map(|disaster| (disaster, deployment.route(disaster))).collect()
     }
 
     /// The longest of `intervals` with which the routes from `sources` meet their RPO.
     fn interval(
         &self,
         at: usize,
-        lessons: &Lessons,
+        constraints: &Constraints,
         sources: &[Source],
         intervals: &[SimDuration],
     ) -> SimDuration {
-        let subject = &self.subjects[at];
-        let known = lessons.about(subject.shape(), Evidence::All);
+        let deployment = &self.deployments[at];
+        let known = constraints.about(deployment.shape(), Evidence::All);
         let routes = self.routes(at);
         let meets = |interval: &&SimDuration| {
             routes.iter().all(|(disaster, route)| {
                 let limit = self.targets[at].limit(Measure::Rpo, disaster.class());
-                let allowance = known.allowance(&subject.choice, *disaster, Measure::Rpo, limit);
+                let allowance = known.allowance(&deployment.choice, *disaster, Measure::Rpo, limit);
                 let source = route.map(|route| route.source).filter(|it| sources.contains(it));
                 source.is_none_or(|source| Some(source.age(**interval, self.load)) <= allowance)
             })
@@ -139,13 +139,13 @@ impl<'a> Context<'a, '_> {
     }
 
     fn restore_time(&self, at: usize, restore: Restore, link_gbit_s: f64) -> SimDuration {
-        let Subject { estate, application, .. } = self.subjects[at];
+        let Deployment { estate, application, .. } = self.deployments[at];
         restore.duration(estate, application.data_tb, link_gbit_s)
     }
 
     /// The time from the start of a queue until the application at `at` is restored.
     fn restored_after(&self, at: usize, restore: Restore) -> SimDuration {
-        let order = restore.queue.order(self.subjects[at].estate, self.targets);
+        let order = restore.queue.order(self.deployments[at].estate, self.targets);
         let end = order.iter().position(|other| *other == at).map_or(0, |position| position + 1);
         let durations = order[..end].iter().filter_map(|other| {
             let mut restores =
@@ -157,19 +157,19 @@ impl<'a> Context<'a, '_> {
     }
 
     /// The remote link as a scenario knows it: those within a region have no limit.
-    fn scenario_link(&self, subject: &Subject<'_>) -> f64 {
-        let site = subject.frame.remote.map(|site| &subject.estate.sites[site]);
+    fn scenario_link(&self, deployment: &Deployment<'_>) -> f64 {
+        let site = deployment.setup.remote.map(|site| &deployment.estate.sites[site]);
         match site.is_some_and(|site| !site.is_in_home_region()) {
             true => self.candidate.links[REMOTE],
             false => f64::INFINITY,
         }
     }
 
-    fn part(&self, at: usize, lessons: &Lessons) -> Part<'a> {
-        let subject = self.subjects[at];
-        let Subject { estate, frame, choice, .. } = subject;
+    fn part(&self, at: usize, constraints: &Constraints) -> Part<'a> {
+        let deployment = self.deployments[at];
+        let Deployment { estate, setup, choice, .. } = deployment;
         let interval =
-            |sources: &[Source], all: &[SimDuration]| self.interval(at, lessons, sources, all);
+            |sources: &[Source], all: &[SimDuration]| self.interval(at, constraints, sources, all);
         let jobs = interval(&[Source::CopyJobs], &COPY_INTERVALS);
         // Snapshots are taken as often as copies, and at least every 15 minutes.
         let snapshots = interval(&[Source::Snapshots], &COPY_INTERVALS[1..]);
@@ -179,9 +179,9 @@ impl<'a> Context<'a, '_> {
         let local_interval =
             interval(&[Source::LocalBackups], &BACKUP_INTERVALS).min(remote_interval);
 
-        let mut design = estate.design(subject.shape(), copy_interval);
-        let remote = frame.remote.map(|site| &estate.sites[site]);
-        let is_at_partner = choice.is_stretched && frame.remote == frame.partner;
+        let mut design = estate.design(deployment.shape(), copy_interval);
+        let remote = setup.remote.map(|site| &estate.sites[site]);
+        let is_at_partner = choice.is_stretched && setup.remote == setup.partner;
         let backup_site = match remote.filter(|_| choice.has_remote_backups()) {
             _ if is_at_partner => "partner",
             _ if design.shape.standby.is_some() => "remote",
@@ -195,14 +195,14 @@ impl<'a> Context<'a, '_> {
 
         // Tuned timeouts replace the user's own values of the same keys.
         let tuned =
-            if frame.timeouts == Timeouts::Tuned { tuned_settings(&design) } else { Vec::new() };
+            if setup.timeouts == Timeouts::Tuned { tuned_settings(&design) } else { Vec::new() };
         let mut settings = design.settings.to_vec();
         settings.retain(|own| tuned.iter().all(|it| it.key != own.key));
 
         let design = DesignParams { settings: &settings, ..design };
 
         let mut part = Part {
-            subject,
+            deployment,
             targets: self.targets[at],
             copy_interval,
             snapshot_interval: design.snapshot_interval(),
@@ -240,7 +240,7 @@ impl<'a> Context<'a, '_> {
             return nothing;
         };
 
-        let link_gbit_s = self.scenario_link(&part.subject);
+        let link_gbit_s = self.scenario_link(&part.deployment);
         let queued = restore.map_or(zero, |restore| self.restored_after(at, restore));
         // The application's own scenario already shows this much of the queue.
         let alone = restore.map_or(zero, |restore| self.restore_time(at, restore, link_gbit_s));
@@ -252,7 +252,7 @@ impl<'a> Context<'a, '_> {
         };
         let rpo = source.age(interval, self.load);
         // It also shows the lag that its own changes cause.
-        let own_load = part.subject.mean_link_use()[REMOTE] / link_gbit_s;
+        let own_load = part.deployment.mean_link_use()[REMOTE] / link_gbit_s;
         Computed {
             disaster,
             rto: fixed.saturating_add(queued),
@@ -264,7 +264,7 @@ impl<'a> Context<'a, '_> {
     }
 
     fn volumes(&self, part: &Part<'_>, backup_site: &str) -> String {
-        let subject @ Subject { estate, application, frame, choice } = &part.subject;
+        let deployment @ Deployment { estate, application, setup, choice } = &part.deployment;
         let mut fields = format!(
             "data.stored_tb = {}\ndata.written_tb_per_day = {}\ndata.restore_gbit_s = {}\n\
              data.copy_gbit_s = {}\ndata.deleted_percent = {}\n",
@@ -275,10 +275,10 @@ impl<'a> Context<'a, '_> {
             decimal(estate.deleted_percent()),
         );
         // A scenario has one bandwidth between regions. That of its backups and standby counts.
-        let sites = frame.link_sites();
+        let sites = setup.link_sites();
         let is_wan =
             |link: &usize| sites[*link].is_some_and(|it| !estate.sites[it].is_in_home_region());
-        if let Some(link) = subject.copies_by_link().map(|(link, _)| link).filter(is_wan).min() {
+        if let Some(link) = deployment.copies_by_link().map(|(link, _)| link).filter(is_wan).min() {
             let _ = writeln!(
                 fields,
                 "data.replication_gbit_s = {}",
@@ -301,7 +301,7 @@ impl<'a> Context<'a, '_> {
         }
 
         let is_immutable = choice.remote_backups == RemoteBackups::Immutable;
-        let retention = duration_text(subject.retention());
+        let retention = duration_text(deployment.retention());
         let line = |site: &str, interval, is_immutable: bool| {
             let interval = duration_text(interval);
             format!(

@@ -8,6 +8,7 @@
 mod arithmetic;
 mod choice;
 mod conflicts;
+mod constraints;
 mod cost;
 mod describe;
 pub mod design;
@@ -15,18 +16,17 @@ mod disaster;
 pub mod estate;
 mod exhaustive;
 mod finalist;
-mod lab;
-mod lessons;
 pub mod outcome;
 mod phases;
 mod planner;
 mod risks;
 mod search;
+mod simulator;
 mod verdicts;
 mod what_if;
 
 pub use choice::Protection;
 pub use disaster::Disaster;
 pub use exhaustive::exhaustive_cost;
-pub use lab::{Environment, PlanError};
 pub use planner::{Sampling, plan};
+pub use simulator::{Environment, PlanError};

@@ -4,17 +4,17 @@ use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::internal::BATCH;
 use hadr_systems::notes::Notes;
 
-use crate::choice::{Candidate, Choice, Frame};
+use crate::choice::{Candidate, Choice, SiteSetup};
 use crate::conflicts::{explain, relax};
+use crate::constraints::{Constraints, Evidence};
 use crate::cost::Costs;
 use crate::describe::{self, Answer};
 use crate::design::{System, Timeouts};
 use crate::estate::{Estate, Targets};
 use crate::finalist::Finalist;
-use crate::lab::Lab;
-use crate::lessons::{Evidence, Lessons};
 use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status};
 use crate::search::{Query, Search};
+use crate::simulator::Simulator;
 use crate::verdicts::{Passed, Rule, Stop, test};
 use crate::{Disaster, Environment, PlanError, what_if};
 
@@ -44,9 +44,9 @@ impl Sampling {
 struct Planner<'a> {
     estate: &'a Estate,
     costs: Costs,
-    lab: Lab<'a>,
+    simulator: Simulator<'a>,
     rule: Rule,
-    lessons: Lessons,
+    constraints: Constraints,
     /// Default timeouts need no change, so they come first until they give trouble.
     timeouts: [Timeouts; 2],
     /// The finalists for the estate's own targets that failed.
@@ -71,20 +71,20 @@ pub fn plan(
     sampling: &Sampling,
     environment: &Environment<'_>,
 ) -> Result<Outcome, PlanError> {
-    let lab = Lab::new(environment, sampling.confidence);
+    let simulator = Simulator::new(environment, sampling.confidence);
     let mut planner = Planner {
         estate,
-        costs: Costs::of(estate, &lab.vocabulary)?,
-        lab,
+        costs: Costs::of(estate, &simulator.vocabulary)?,
+        simulator,
         rule: sampling.rule(),
-        lessons: Lessons::default(),
+        constraints: Constraints::default(),
         timeouts: [Timeouts::Default, Timeouts::Tuned],
         rejected: Vec::new(),
         suspect: None,
     };
     planner.check_options()?;
     let winner = planner.find()?;
-    let decided = planner.lessons.clone();
+    let decided = planner.constraints.clone();
     let savings = match winner.as_ref().filter(|winner| winner.targets == estate.targets()) {
         Some(winner) => planner.savings(winner, environment)?,
         None => Vec::new(),
@@ -94,14 +94,14 @@ pub fn plan(
 
 impl Planner<'_> {
     fn search(&self, evidence: Evidence) -> Search<'_> {
-        Search::new(self.estate, &self.costs, &self.lessons, evidence, self.timeouts)
+        Search::new(self.estate, &self.costs, &self.constraints, evidence, self.timeouts)
     }
 
     /// An application may allow only protections that the sites cannot give.
     fn check_options(&self) -> Result<(), PlanError> {
-        let frames = Frame::all(self.estate, self.timeouts);
+        let setups = SiteSetup::all(self.estate, self.timeouts);
         for application in &self.estate.applications {
-            if frames.iter().all(|frame| Choice::all(application, frame).is_empty()) {
+            if setups.iter().all(|setup| Choice::all(application, setup).is_empty()) {
                 let cause = match self.estate.sites.len() {
                     1 => "it needs a second [[site]]",
                     _ if application.systems.has(System::Kudu) => {
@@ -128,8 +128,8 @@ impl Planner<'_> {
         Some((search.cheapest(Query::of(&relaxed)).candidate?, relaxed))
     }
 
-    /// Tests a candidate, and learns from its failure. A plan for other targets than the estate's
-    /// is only a suggestion, and not worth a confirmation.
+    /// Tests a candidate, and records a constraint if it fails. A plan for other targets than the
+    /// estate's is only a suggestion, and not worth a confirmation.
     fn attempt(
         &mut self,
         candidate: &Candidate,
@@ -141,16 +141,16 @@ impl Planner<'_> {
             (rule.runs, rule.max_runs) = (rule.runs.min(BATCH), None);
         }
 
-        let finalist = Finalist::new(self.estate, candidate, targets, &self.lessons);
-        match test(&finalist, &rule, self.suspect.as_slice(), &mut self.lab) {
+        let finalist = Finalist::new(self.estate, candidate, targets, &self.constraints);
+        match test(&finalist, &rule, self.suspect.as_slice(), &mut self.simulator) {
             Ok(results) => return Ok(Some(results)),
             Err(Stop::Error(error)) => return Err(error),
             Err(Stop::Deferred) => self.timeouts.reverse(),
-            Err(Stop::Rejected { part, lesson, rejection }) => {
+            Err(Stop::Rejected { part, constraint, rejection }) => {
                 let counts = self.rule.max_runs.is_none()
                     && rejection.verdict == TargetVerdict::ProvisionallyMissed;
                 let is_firm = counts || rejection.verdict == TargetVerdict::Missed;
-                self.lessons.add(finalist.parts[part].subject.shape(), lesson, is_firm);
+                self.constraints.add(finalist.parts[part].deployment.shape(), constraint, is_firm);
                 self.suspect = rejection.disaster;
                 self.rejected.extend((!is_relaxed).then_some(*rejection));
             }
@@ -192,11 +192,11 @@ impl Planner<'_> {
         }
     }
 
-    /// `decided` has the lessons with which the winner was found.
+    /// `decided` has the constraints with which the winner was found.
     fn conclude(
         &self,
         winner: Option<Winner>,
-        decided: &Lessons,
+        decided: &Constraints,
         savings: &[Saving],
     ) -> Result<Outcome, PlanError> {
         let (estate, own) = (self.estate, self.estate.targets());
@@ -218,7 +218,7 @@ impl Planner<'_> {
         if let Some(Winner { candidate, targets, results }) = &winner {
             let finalist = &Finalist::new(estate, candidate, targets, decided);
             for part in &finalist.parts {
-                notes.extend(self.lab.notes(part, first_fresh_seed)?);
+                notes.extend(self.simulator.notes(part, first_fresh_seed)?);
             }
             let answer = Answer { finalist, results, search: &search, rule: &self.rule, savings };
             plan = Some(describe::plan(&answer));
@@ -232,7 +232,7 @@ impl Planner<'_> {
             _ => status == Status::Infeasible,
         };
 
-        let (designs, runs) = self.lab.totals();
+        let (designs, runs) = self.simulator.totals();
         let (plan, closest_plan) =
             if status == Status::Planned { (plan, None) } else { (None, plan) };
         Ok(Outcome {

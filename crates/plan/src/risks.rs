@@ -25,20 +25,20 @@ fn is_close(rto: &Measured) -> bool {
 }
 
 pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePlan]) -> Vec<Risk> {
-    let (mut risks, frame): (Vec<Risk>, _) = (Vec::new(), &answer.finalist.candidate.frame);
+    let (mut risks, setup): (Vec<Risk>, _) = (Vec::new(), &answer.finalist.candidate.setup);
     for ((part, passed), plan) in answer.finalist.parts.iter().zip(answer.results).zip(plans) {
-        let (subject, choice) = (&part.subject, part.subject.choice);
-        let loses = |disaster| subject.route(disaster).is_none();
+        let (deployment, choice) = (&part.deployment, part.deployment.choice);
+        let loses = |disaster| deployment.route(disaster).is_none();
         let grade =
             plan.results.iter().map(|result| result.split_brain_grade).max().unwrap_or_default();
         let repeats = plan.systems.has(System::Kafka) || plan.systems.has(System::Yarn);
-        let is_slow = choice.is_stretched && subject.is_outside_region(frame.partner);
+        let is_slow = choice.is_stretched && deployment.is_outside_region(setup.partner);
         let found = [
             (loses(Disaster::SiteLoss), RiskKind::LostWithSite),
             (loses(Disaster::RegionLoss) && !loses(Disaster::SiteLoss), RiskKind::LostWithRegion),
             (loses(Disaster::Ransomware), RiskKind::LostToRansomware),
             (
-                grade == Grade::Divergence || choice.is_replicated() && !frame.has_leases,
+                grade == Grade::Divergence || choice.is_replicated() && !setup.has_leases,
                 RiskKind::Divergence,
             ),
             (is_slow, RiskKind::SlowWrites),
@@ -52,7 +52,7 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
                 RiskKind::ThinMargin,
             ),
             (passed.cells.iter().any(|(figures, _)| figures.needs_repair), RiskKind::NeedsRepair),
-            (subject.shape().needs_lease_agent(), RiskKind::LeaseAgent),
+            (deployment.shape().needs_lease_agent(), RiskKind::LeaseAgent),
             (plan.protection == Protection::ActiveActive, RiskKind::SplitUsers),
             (
                 plan.backups.iter().any(|it| it.interval_s.0 < FREQUENT_BACKUP),

@@ -8,13 +8,13 @@ use hadr_campaign::internal::{CellFigures, Grade, next_run_count};
 use hadr_campaign::recovery::{Figure, Seconds};
 use hadr_core::engine::time::SimDuration;
 
+use crate::constraints::{Constraint, Miss};
 use crate::design::Timeouts;
 use crate::estate::{Measure, Target};
 use crate::finalist::{Computed, Finalist, Part};
-use crate::lab::Lab;
-use crate::lessons::{Lesson, Miss};
 use crate::outcome::Rejection;
 use crate::phases::measured;
+use crate::simulator::Simulator;
 use crate::{Disaster, PlanError};
 
 /// Two misses in two runs already rule a design out.
@@ -35,7 +35,7 @@ pub(crate) struct Rule {
 }
 
 impl Rule {
-    /// The search has learned from the screening runs, so they cannot confirm its result.
+    /// The search has used the screening runs, so they cannot confirm its result.
     pub(crate) const fn fresh_seeds(&self, runs: u64) -> Range<u64> {
         self.first_seed + SCREENING_RUNS..self.first_seed + SCREENING_RUNS + runs
     }
@@ -57,7 +57,7 @@ pub(crate) enum Stop {
     /// The application at `part` fails.
     Rejected {
         part: usize,
-        lesson: Lesson,
+        constraint: Constraint,
         rejection: Box<Rejection>,
     },
     /// Tuned timeouts cost the same, and should be tried first.
@@ -87,8 +87,21 @@ pub(crate) fn tail(
     figure
 }
 
+/// The runs of an application under one disaster, compared with its targets.
+struct Cell<'a> {
+    computed: &'a Computed,
+    figures: Rc<CellFigures>,
+    verdict: TargetVerdict,
+    /// The measure with the worse verdict.
+    measure: Measure,
+}
+
+/// Tests one application of a finalist.
 struct Judge<'a> {
     finalist: &'a Finalist<'a>,
+    /// The application's index in the finalist.
+    at: usize,
+    part: &'a Part<'a>,
     rule: &'a Rule,
 }
 
@@ -97,52 +110,55 @@ pub(crate) fn test(
     finalist: &Finalist<'_>,
     rule: &Rule,
     suspects: &[Disaster],
-    lab: &mut Lab<'_>,
+    simulator: &mut Simulator<'_>,
 ) -> Result<Vec<Passed>, Stop> {
-    let (judge, mut results) = (Judge { finalist, rule }, Vec::new());
-    let screening = rule.first_seed..rule.first_seed + SCREENING_RUNS;
-    for (at, part) in finalist.parts.iter().enumerate() {
-        let write_latency = judge.write_latency(at, lab)?;
-        // A disaster that has ruled out other designs is the cheapest way to rule out this one.
-        let all = 0..part.computed.len();
-        let first = Vec::from_iter(
-            all.clone().filter(|it| suspects.contains(&part.computed[*it].disaster)),
-        );
-        judge.cells("screening", at, &first, screening.clone(), false, lab)?;
-        let cells =
-            judge.cells("screening", at, &Vec::from_iter(all), screening.clone(), false, lab)?;
-        let cells =
-            cells.into_iter().map(|(figures, _)| (figures, TargetVerdict::ProvisionallyMet));
-        results.push(Passed { cells: cells.collect(), write_latency });
+    let parts = finalist.parts.iter().enumerate();
+    let judges = Vec::from_iter(parts.map(|(at, part)| Judge { finalist, at, part, rule }));
+    let mut results = Vec::new();
+    for judge in &judges {
+        results.push(judge.screen(suspects, simulator)?);
     }
 
     let mut next = Some(rule.runs);
     while let Some(runs) = next {
         next = rule.next_count(runs);
-        for (at, Passed { cells, .. }) in results.iter_mut().enumerate() {
-            let open =
-                Vec::from_iter((0..cells.len()).filter(|it| cells[*it].1 != TargetVerdict::Met));
-            let judged = judge.cells(
-                "confirming",
-                at,
-                &open,
-                rule.fresh_seeds(runs),
-                next.is_none(),
-                lab,
-            )?;
-            open.into_iter().zip(judged).for_each(|(index, cell)| cells[index] = cell);
+        for (judge, Passed { cells, .. }) in judges.iter().zip(&mut results) {
+            let is_open = |index: &usize| cells[*index].1 != TargetVerdict::Met;
+            let open = Vec::from_iter((0..cells.len()).filter(is_open));
+            let seeds = rule.fresh_seeds(runs);
+            let judged = judge.cells("confirming", &open, seeds, next.is_none(), simulator)?;
+            for (index, cell) in open.into_iter().zip(judged) {
+                cells[index] = (cell.figures, cell.verdict);
+            }
         }
     }
     Ok(results)
 }
 
 impl Judge<'_> {
-    fn rejection(&self, part: &Part<'_>, verdict: TargetVerdict) -> Box<Rejection> {
-        let shape = part.subject.shape();
+    fn screen(&self, suspects: &[Disaster], simulator: &mut Simulator<'_>) -> Result<Passed, Stop> {
+        let write_latency = self.write_latency(simulator)?;
+        let seeds = self.rule.first_seed..self.rule.first_seed + SCREENING_RUNS;
+        let all = Vec::from_iter(0..self.part.computed.len());
+
+        // A disaster that has ruled out other designs is the cheapest way to rule out this one.
+        let mut suspected = all.clone();
+        suspected.retain(|index| suspects.contains(&self.part.computed[*index].disaster));
+        self.cells("screening", &suspected, seeds.clone(), false, simulator)?;
+
+        // Screening can only reject, so every verdict stays open for the fresh runs.
+        let cells = self.cells("screening", &all, seeds, false, simulator)?;
+        let cells = cells.into_iter().map(|cell| (cell.figures, TargetVerdict::ProvisionallyMet));
+        Ok(Passed { cells: cells.collect(), write_latency })
+    }
+
+    fn rejection(&self, verdict: TargetVerdict) -> Box<Rejection> {
+        let deployment = &self.part.deployment;
+        let shape = deployment.shape();
         Box::new(Rejection {
             annual_cost: self.finalist.candidate.annual_cost,
-            application: part.subject.application.name.clone(),
-            protection: part.subject.choice.protection(),
+            application: deployment.application.name.clone(),
+            protection: deployment.choice.protection(),
             is_automatic: shape.standby.map(|standby| standby.is_automatic),
             timeouts: shape.timeouts,
             disaster: None,
@@ -157,134 +173,123 @@ impl Judge<'_> {
 
     fn write_latency(
         &self,
-        at: usize,
-        lab: &mut Lab<'_>,
+        simulator: &mut Simulator<'_>,
     ) -> Result<Option<(String, SimDuration)>, Stop> {
-        let part = &self.finalist.parts[at];
-        let limit = part.targets.get(Target::WRITE_LATENCY);
-        if limit.is_none() && !part.subject.choice.is_stretched {
+        let limit = self.part.targets.get(Target::WRITE_LATENCY);
+        // Stretching slows every write, so its latency is reported even without a target.
+        if limit.is_none() && !self.part.deployment.choice.is_stretched {
             return Ok(None);
         }
-        let measured = lab.write_latency(part, self.rule.first_seed)?;
+        let measured = simulator.write_latency(self.part, self.rule.first_seed)?;
         let Some(limit) = limit else { return Ok(measured) };
         let p99 = measured.as_ref().map(|(_, p99)| *p99);
         if p99.is_some_and(|p99| p99 <= limit) {
             return Ok(measured);
         }
 
-        let mut rejection =
-            self.rejection(part, p99.map_or(TargetVerdict::Unknown, |_| TargetVerdict::Missed));
-        (rejection.measure, rejection.target_s) =
-            (Some(Measure::WriteLatency), Some(Seconds(limit)));
+        let verdict = if p99.is_some() { TargetVerdict::Missed } else { TargetVerdict::Unknown };
+        let mut rejection = self.rejection(verdict);
+        rejection.measure = Some(Measure::WriteLatency);
+        rejection.target_s = Some(Seconds(limit));
         rejection.figure = p99.map_or(Figure::UNKNOWN, hadr_campaign::internal::figure);
         rejection.unknown_because = p99.is_none().then(|| "no write was acknowledged".to_owned());
-        Err(Stop::Rejected { part: at, lesson: Lesson::WriteLatency(p99), rejection })
+        Err(Stop::Rejected { part: self.at, constraint: Constraint::WriteLatency(p99), rejection })
     }
 
-    /// Runs and judges some disasters of one application. `is_last` says that no runs will follow.
+    /// Runs and judges some disasters. `is_last` says that no runs will follow.
     fn cells(
         &self,
         step: &str,
-        at: usize,
         indexes: &[usize],
         seeds: Range<u64>,
         is_last: bool,
-        lab: &mut Lab<'_>,
-    ) -> Result<Vec<(Rc<CellFigures>, TargetVerdict)>, Stop> {
-        let part = &self.finalist.parts[at];
-        let disasters = Vec::from_iter(indexes.iter().map(|index| part.computed[*index].disaster));
-        let figures = lab.figures(step, part, &disasters, seeds)?;
-        let cells = Vec::from_iter(indexes.iter().zip(figures).map(|(index, figures)| {
-            let (verdict, measure) = self.verdict(part, &part.computed[*index], &figures);
-            (&part.computed[*index], figures, verdict, measure)
-        }));
+        simulator: &mut Simulator<'_>,
+    ) -> Result<Vec<Cell<'_>>, Stop> {
+        let computed = indexes.iter().map(|index| &self.part.computed[*index]);
+        let disasters = Vec::from_iter(computed.clone().map(|computed| computed.disaster));
+        let figures = simulator.figures(step, self.part, &disasters, seeds)?;
+        let cells = computed.zip(figures).map(|(computed, figures)| self.cell(computed, figures));
+        let cells = Vec::from_iter(cells);
 
-        let allows_divergence = part.subject.estate.options.allows_divergence;
-        if let Some((computed, ..)) =
-            cells.iter().find(|it| it.1.split_brain == Grade::Divergence && !allows_divergence)
+        if !self.part.deployment.estate.options.allows_divergence
+            && let Some(cell) = cells.iter().find(|it| it.figures.split_brain == Grade::Divergence)
         {
-            let mut rejection = self.rejection(part, TargetVerdict::Missed);
-            rejection.disaster = Some(computed.disaster);
-            return Err(Stop::Rejected { part: at, lesson: Lesson::Diverges, rejection });
+            let mut rejection = self.rejection(TargetVerdict::Missed);
+            rejection.disaster = Some(cell.computed.disaster);
+            return Err(Stop::Rejected {
+                part: self.at,
+                constraint: Constraint::Diverges,
+                rejection,
+            });
         }
 
         let fails = |verdict| match verdict {
             TargetVerdict::Met => false,
+            // A provisional pass counts only if the user fixed the number of runs.
             TargetVerdict::ProvisionallyMet => is_last && self.rule.max_runs.is_some(),
             TargetVerdict::ProvisionallyMissed => is_last,
             TargetVerdict::Unknown | TargetVerdict::Missed | _ => true,
         };
-        let failed = cells.iter().filter(|cell| fails(cell.2)).max_by_key(|cell| cell.2);
-        let is_doubtful = cells.iter().any(|(computed, figures, verdict, _)| {
-            figures.needs_repair
-                || LASTING_DEGRADATION < figures.degraded
-                || TargetVerdict::ProvisionallyMet < *verdict
-                || self.has_miss(part, computed, figures)
-        });
-        let may_defer = self.rule.may_defer && part.subject.frame.timeouts == Timeouts::Default;
+        let failed = cells.iter().filter(|it| fails(it.verdict)).max_by_key(|it| it.verdict);
+        let is_doubtful = failed.is_some() || cells.iter().any(|cell| self.is_doubtful(cell));
+        let has_default_timeouts = self.part.deployment.setup.timeouts == Timeouts::Default;
+        let may_defer = self.rule.may_defer && has_default_timeouts;
         match failed {
-            Some((computed, figures, verdict, measure))
-                if *verdict == TargetVerdict::Missed || !may_defer =>
-            {
-                Err(self.miss(at, computed, figures, *verdict, *measure))
+            // A firm miss is never deferred, because the search can use it as a bound.
+            Some(cell) if cell.verdict == TargetVerdict::Missed || !may_defer => {
+                Err(self.miss(cell))
             }
-            _ if may_defer && (is_doubtful || failed.is_some()) => Err(Stop::Deferred),
-            _ => Ok(cells.into_iter().map(|(_, figures, verdict, _)| (figures, verdict)).collect()),
+            _ if may_defer && is_doubtful => Err(Stop::Deferred),
+            _ => Ok(cells),
         }
     }
 
     /// The targets of a disaster, less what is added to the scenario's results.
-    fn limits(
-        &self,
-        part: &Part<'_>,
-        computed: &Computed,
-    ) -> impl Iterator<Item = (Measure, Seconds)> {
+    fn limits(&self, computed: &Computed) -> impl Iterator<Item = (Measure, Seconds)> {
         let limit = |measure| {
-            let limit = part.targets.get(Target::of(measure, computed.disaster.class()))?;
+            let limit = self.part.targets.get(Target::of(measure, computed.disaster.class()))?;
             Some((measure, Seconds(limit.saturating_sub(computed.added(measure)))))
         };
         [Measure::Rpo, Measure::Rto].map(limit).into_iter().flatten()
     }
 
-    fn has_miss(&self, part: &Part<'_>, computed: &Computed, figures: &CellFigures) -> bool {
-        self.limits(part, computed)
-            .any(|(measure, limit)| 0 < sample(figures, measure).runs_over(limit))
+    /// Whether the runs show trouble that tuned timeouts might avoid.
+    fn is_doubtful(&self, Cell { computed, figures, verdict, .. }: &Cell<'_>) -> bool {
+        let has_miss = |(measure, limit)| 0 < sample(figures, measure).runs_over(limit);
+        figures.needs_repair
+            || LASTING_DEGRADATION < figures.degraded
+            || TargetVerdict::ProvisionallyMet < *verdict
+            || self.limits(computed).any(has_miss)
     }
 
-    /// The worse verdict of both measures, and its measure.
-    fn verdict(
-        &self,
-        part: &Part<'_>,
-        computed: &Computed,
-        figures: &CellFigures,
-    ) -> (TargetVerdict, Measure) {
-        let verdicts = self.limits(part, computed).map(|(measure, limit)| {
+    fn cell<'a>(&self, computed: &'a Computed, figures: Rc<CellFigures>) -> Cell<'a> {
+        let verdicts = self.limits(computed).map(|(measure, limit)| {
             let only = |wanted| (measure == wanted).then_some(limit.0);
             let mut targets = Targets::new(only(Measure::Rto), only(Measure::Rpo), None);
             targets.confidence = self.rule.confidence;
             (figures.samples.verdict(computed.disaster.class(), &targets), measure)
         });
-        verdicts.max_by_key(|(verdict, _)| *verdict).unwrap_or((TargetVerdict::Met, Measure::Rto))
+        let worst = verdicts.max_by_key(|(verdict, _)| *verdict);
+        let (verdict, measure) = worst.unwrap_or((TargetVerdict::Met, Measure::Rto));
+        Cell { computed, figures, verdict, measure }
     }
 
-    fn miss(
-        &self,
-        at: usize,
-        computed: &Computed,
-        figures: &CellFigures,
-        verdict: TargetVerdict,
-        measure: Measure,
-    ) -> Stop {
-        let (part, confidence) = (&self.finalist.parts[at], self.rule.confidence);
-        let (own, added) = (sample(figures, measure), computed.added(measure));
-        let limit = part.targets.limit(measure, computed.disaster.class());
+    /// Describes a failed cell twice: as a bound for the search, and as a rejection for the report.
+    fn miss(&self, cell: &Cell<'_>) -> Stop {
+        let Cell { computed, ref figures, verdict, measure } = *cell;
+        let confidence = self.rule.confidence;
+        let own = sample(figures, measure);
+        let added = computed.added(measure);
+        let limit = self.part.targets.limit(measure, computed.disaster.class());
+
         let better = own.thresholds(confidence).into_iter().filter(|it| it.verdict < verdict);
         let least_target =
             better.map(|it| it.from_s.0.saturating_add(added)).find(|it| limit < *it);
-        let never_returns =
-            verdict == TargetVerdict::Unknown && figures.samples.rto.unknown_because().is_some();
-        let (choice, is_permanent) =
-            (part.subject.choice, figures.samples.rpo.worst() == Figure::PERMANENT);
+        // No looser target helps a design whose recovery time is unknown.
+        let rto_unknown_because = figures.samples.rto.unknown_because();
+        let never_returns = verdict == TargetVerdict::Unknown && rto_unknown_because.is_some();
+        let is_permanent = figures.samples.rpo.worst() == Figure::PERMANENT;
+        let choice = self.part.deployment.choice;
         let miss = Miss {
             disaster: computed.disaster,
             measure,
@@ -293,20 +298,21 @@ impl Judge<'_> {
             backups: is_permanent.then_some((choice.has_local_backups, choice.remote_backups)),
         };
 
-        let mut rejection = self.rejection(part, verdict);
-        (rejection.disaster, rejection.measure) = (Some(computed.disaster), Some(measure));
+        let mut rejection = self.rejection(verdict);
+        rejection.disaster = Some(computed.disaster);
+        rejection.measure = Some(measure);
         rejection.figure = if is_permanent {
             Figure::PERMANENT
         } else {
             tail(figures, computed, measure, confidence)
         };
         rejection.target_s = Some(Seconds(limit));
-        let phases = measured(self.rule, part, computed, figures, measure).phases;
+        let phases = measured(self.rule, self.part, computed, figures, measure).phases;
         rejection.longest_phase = phases.into_iter().max_by_key(|it| it.s).map(|it| it.name);
-        let reason = own.unknown_because().or(figures.samples.rto.unknown_because());
+        let reason = own.unknown_because().or(rto_unknown_because);
         let unresolved = (verdict == TargetVerdict::Unknown)
             .then_some("the target is below the resolution of the simulated requests");
         rejection.unknown_because = reason.or(unresolved).map(str::to_owned);
-        Stop::Rejected { part: at, lesson: Lesson::Misses(miss), rejection }
+        Stop::Rejected { part: self.at, constraint: Constraint::Misses(miss), rejection }
     }
 }

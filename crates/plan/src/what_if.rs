@@ -9,9 +9,9 @@ use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
 use crate::conflicts::{limit, members_of, minimal};
+use crate::constraints::Evidence;
 use crate::design::REGION_KM;
 use crate::estate::{Measure, Target, Targets, ladder};
-use crate::lessons::Evidence;
 use crate::outcome::{Alternative, Saving};
 use crate::search::{Query, Search};
 

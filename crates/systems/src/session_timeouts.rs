@@ -18,7 +18,7 @@ struct Client {
     /// The key of the requested timeout.
     key: &'static str,
     /// Whether the process uses ZooKeeper in this design.
-    connects: fn(&Design<'_>, &ProcessSpec) -> bool,
+    connects: fn(&Settings<'_>, &ProcessSpec) -> bool,
 }
 
 const CLIENTS: [Client; 8] = [
@@ -38,10 +38,10 @@ const CLIENTS: [Client; 8] = [
     Client {
         roles: &["resourcemanager"],
         key: "hadoop.zk.timeout-ms",
-        connects: |design, manager| {
-            let is_on = |key| design.is_enabled(manager, key);
-            let store = design.value(manager, "yarn.resourcemanager.store.class");
-            1 < design.of_role("resourcemanager").count()
+        connects: |settings, manager| {
+            let is_on = |key| settings.is_enabled(manager, key);
+            let store = settings.value(manager, "yarn.resourcemanager.store.class");
+            1 < settings.of_role("resourcemanager").count()
                 && is_on("yarn.resourcemanager.ha.automatic-failover.enabled")
                 || is_on("yarn.resourcemanager.recovery.enabled")
                     && store.is_some_and(|store| store.text.contains("ZKRMStateStore"))
@@ -50,19 +50,19 @@ const CLIENTS: [Client; 8] = [
     Client {
         roles: &["kafka-broker"],
         key: "zookeeper.session.timeout.ms",
-        connects: |design, _| design.of_role("kafka-controller").next().is_none(),
+        connects: |settings, _| settings.of_role("kafka-controller").next().is_none(),
     },
     Client {
         roles: &["hiveserver2"],
         key: "hive.zookeeper.session.timeout",
-        connects: |design, server| {
-            design.is_enabled(server, hadr_hms::service_keys::DISCOVERY.name)
+        connects: |settings, server| {
+            settings.is_enabled(server, hadr_hms::service_keys::DISCOVERY.name)
         },
     },
     Client {
         roles: &["statestored"],
         key: hadr_impala::keys::HADR_STATESTORED_LEASE.name,
-        connects: |design, _| design.of_role("statestore-address").next().is_some(),
+        connects: |settings, _| settings.of_role("statestore-address").next().is_some(),
     },
 ];
 
@@ -73,25 +73,25 @@ pub(crate) fn warnings(scenario: &Scenario, registry: &Registry) -> Vec<String> 
         return Vec::new();
     }
 
-    let design = Design { scenario, vocabulary: Vocabulary::of(registry) };
+    let settings = Settings { scenario, vocabulary: Vocabulary::of(registry) };
     let mut found = BTreeSet::new();
     for client in &CLIENTS {
         let all = processes.iter().filter(|process| client.roles.contains(&&*process.built_by));
-        for process in all.filter(|process| (client.connects)(&design, process)) {
-            let Some(requested) = design.value(process, client.key) else { continue };
-            let servers = design.ensemble_of(process);
-            found.extend(servers.filter_map(|server| design.warning(&requested, server)));
+        for process in all.filter(|process| (client.connects)(&settings, process)) {
+            let Some(requested) = settings.value(process, client.key) else { continue };
+            let servers = settings.ensemble_of(process);
+            found.extend(servers.filter_map(|server| settings.warning(&requested, server)));
         }
     }
     found.into_iter().collect()
 }
 
-struct Design<'a> {
+struct Settings<'a> {
     scenario: &'a Scenario,
     vocabulary: Vocabulary,
 }
 
-impl Design<'_> {
+impl Settings<'_> {
     fn of_role(&self, role: &'static str) -> impl Iterator<Item = &ProcessSpec> {
         self.scenario.topology.processes.iter().filter(move |process| process.role == role)
     }

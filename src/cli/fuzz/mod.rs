@@ -35,8 +35,8 @@ use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::files::authorship::Kind;
 use crate::fuzz::accepted;
-use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions, Searched};
 use crate::fuzz::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
+use crate::fuzz::target::{BATCH_RUNS, FuzzTarget, SearchOptions, Searched, TargetSpec};
 
 /// Search for fault schedules that violate a safety or liveness property
 ///
@@ -253,23 +253,23 @@ impl FuzzArgs {
     }
 
     /// Returns `None` if only a shard was run and saved.
-    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
+    fn search(&self, target: &FuzzTarget, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
         let options = self.search_options();
-        let accepted = design.accepted.iter().filter(|entry| !entry.is_promise());
+        let accepted = target.accepted.iter().filter(|entry| !entry.is_promise());
         let accepted = accepted.map(|entry| entry.cause.id());
         let campaign = Campaign {
             command: self.reproduce(),
-            inputs: [design.read(&[])?.hash, VERSION].into_iter().chain(accepted).collect(),
+            inputs: [target.read(&[])?.hash, VERSION].into_iter().chain(accepted).collect(),
             pieces: options.batches(),
-            registry: &design.registry,
+            registry: &target.registry,
             out: (&self.out, &self.output.style),
         };
         // An unsharded campaign runs its batches one by one below, since it may stop after any of
         // them.
-        let own = || self.parts.shard.map_or(Ok(Vec::new()), |part| self.part(part, design, pool));
+        let own = || self.parts.shard.map_or(Ok(Vec::new()), |part| self.part(part, target, pool));
         let batches = self.parts.gather(&campaign, own)?;
         Ok(batches
-            .map(|batches| design.search_with_batches(&batches, options, pool))
+            .map(|batches| target.search_with_batches(&batches, options, pool))
             .transpose()?)
     }
 
@@ -277,19 +277,19 @@ impl FuzzArgs {
     fn part(
         &self,
         part: ShardIndex,
-        design: &Design,
+        target: &FuzzTarget,
         pool: &Pool<'_>,
     ) -> Result<Vec<BatchSummary>, Failure> {
-        let reproduce = format!("{} --shard {}/{}", design.reproduce, part.nth + 1, part.of);
-        let design = Design { reproduce, ..design.clone() };
+        let reproduce = format!("{} --shard {}/{}", target.reproduce, part.nth + 1, part.of);
+        let target = FuzzTarget { reproduce, ..target.clone() };
         let (mut batches, mut searched) = (Vec::new(), Searched::default());
         for nth in part.numbers(self.search_options().batches()) {
-            let batch = design.batch(nth, self.search_options(), pool)?;
+            let batch = target.batch(nth, self.search_options(), pool)?;
             let (counts, known) = (batch.summary(), searched.causes.clone());
             searched.add(&counts, Vec::new());
             let mut new_findings = searched.findings();
             new_findings.retain(|(_, group)| !known.covers(&group.cause));
-            let stored = self.store(&design, &new_findings, &batch.report)?;
+            let stored = self.store(&target, &new_findings, &batch.report)?;
             for ((found, _), Stored { path, message: claim, .. }) in new_findings.iter().zip(stored)
             {
                 print_stderr(&format!(
@@ -298,7 +298,7 @@ impl FuzzArgs {
                     replay_command(&path)
                 ));
             }
-            self.save_unminimised(&design, &batch.report)?;
+            self.save_unminimised(&target, &batch.report)?;
             if pool.stop.load(Ordering::Relaxed) {
                 break;
             }
@@ -311,11 +311,11 @@ impl FuzzArgs {
     /// its minimised form.
     fn store(
         &self,
-        design: &Design,
+        target: &FuzzTarget,
         all: &[(FailingRun, CauseGroup)],
         of: &FuzzReport,
     ) -> Result<Vec<Stored>, Failure> {
-        let drafts = Vec::from_iter(all.iter().map(|(found, _)| design.store_draft(found)));
+        let drafts = Vec::from_iter(all.iter().map(|(found, _)| target.store_draft(found)));
         let replace = |((found, group), draft): (&(FailingRun, CauseGroup), Option<PathBuf>)| {
             let (property, claim) = (found.violation.property, &found.violation.claim);
             if !self.output.style.quiet {
@@ -326,11 +326,11 @@ impl FuzzArgs {
                 ));
             }
             let stored =
-                design.store(found, &group.cause, &Pool::of(self.jobs)).inspect_err(|_| {
+                target.store(found, &group.cause, &Pool::of(self.jobs)).inspect_err(|_| {
                     print_stderr(&format!(
                         "could not save a minimized schedule for {property}: {claim}"
                     ));
-                    design.store_after_failure(&of.breaking, self.jobs);
+                    target.store_after_failure(&of.breaking, self.jobs);
                 })?;
             if let Some(draft) = draft.filter(|draft| *draft != stored.path) {
                 let _ignored = std::fs::remove_file(draft);
@@ -340,17 +340,17 @@ impl FuzzArgs {
         all.iter().zip(drafts).map(replace).collect()
     }
 
-    fn save_unminimised(&self, design: &Design, searched: &FuzzReport) -> Outcome {
+    fn save_unminimised(&self, target: &FuzzTarget, searched: &FuzzReport) -> Outcome {
         let violating = if self.keep_going { &searched.breaking[..] } else { &[] };
         let saved = if self.parts.merged.is_empty() {
-            let aborted = design.store_event_limit_runs(&searched.circling)?;
-            [aborted, design.store_violating_runs(violating, &Pool::of(self.jobs))?]
+            let aborted = target.store_event_limit_runs(&searched.circling)?;
+            [aborted, target.store_violating_runs(violating, &Pool::of(self.jobs))?]
         } else {
             // A merge reruns only some batches, so a directory of their schedules would be
             // misleadingly incomplete.
             let elsewhere = |folder| format!("more schedules are in {folder}/ next to each shard");
             [(0 < searched.given_up, ABORTED_DIR), (!violating.is_empty(), UNSHRUNK_DIR)].map(
-                |(any, folder)| (any && design.injected_bugs.is_empty()).then(|| elsewhere(folder)),
+                |(any, folder)| (any && target.injected_bugs.is_empty()).then(|| elsewhere(folder)),
             )
         };
         for saved in saved.iter().flatten().filter(|_| !self.output.style.quiet) {
@@ -407,41 +407,41 @@ fn parse_batch_size(text: &str) -> Result<u64, String> {
 }
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
-    let spec = DesignSpec {
+    let spec = TargetSpec {
         file: &args.scenario,
         sets: &args.set.sets,
         injected_bugs: &args.plants,
         reproduce: args.reproduce(),
         folder: &args.out,
     };
-    let mut design = Design::open(spec, registry)?;
-    if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
+    let mut target = FuzzTarget::open(spec, registry)?;
+    if !target.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
     }
     let is_unguided = args.swarm || args.sweep.is_some();
-    let has_dropped_faults = design.fault_free(&[])?.faults != design.read(&[])?.faults;
+    let has_dropped_faults = target.fault_free(&[])?.faults != target.read(&[])?.faults;
     if is_unguided && has_dropped_faults && !args.output.style.quiet {
         print_stderr(
             "note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them",
         );
     }
-    for warning in hadr_systems::simplifications::scripts::fuzzing_warnings(&design.read(&[])?) {
+    for warning in hadr_systems::simplifications::scripts::fuzzing_warnings(&target.read(&[])?) {
         print_stderr(&format!("warning: {warning}"));
     }
-    if let Some(warning) = design.alternating_writers(args.seed)? {
+    if let Some(warning) = target.alternating_writers(args.seed)? {
         print_stderr(&format!("warning: {warning}"));
     }
-    if let Some(note) = design.single_servers()?.filter(|_| !args.output.style.quiet) {
+    if let Some(note) = target.single_servers()?.filter(|_| !args.output.style.quiet) {
         print_stderr(&format!("note: {note}"));
     }
     if args.past_known {
-        design.patch_known_bugs()?;
+        target.patch_known_bugs()?;
     }
-    design.events_max = args.max_events;
+    target.events_max = args.max_events;
     if let Some(file) = &args.accepted {
         // Creates the file, and reports an unwritable one before the search.
         args.accept_findings(&[], 0)?;
-        design.accept(file)?;
+        target.accept(file)?;
     }
     let stop = interrupt_flag();
     let deadline = Deadline::after(args.time);
@@ -451,47 +451,47 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         }
     };
     let pool = Pool { jobs: args.jobs, progress: &progress, stop: &stop };
-    let hypothetical = Hypothetical::of(&design.read(&[])?, &design.registry);
+    let hypothetical = Hypothetical::of(&target.read(&[])?, &target.registry);
     if !args.score.is_empty() {
         let which = (&args.score[..], &args.difficulty[..], args.roots);
-        let table = score::score(&mut design, which, args.search_options(), &pool)?;
+        let table = score::score(&mut target, which, args.search_options(), &pool)?;
         args.output.print(&table);
         hypothetical.warning(args.output.paint()).inspect(|line| args.output.print(line));
         return Ok(());
     }
     let searched =
-        args.ci.report_on_error(args.search(&design, &pool), &args.scenario, args.reproduce());
+        args.ci.report_on_error(args.search(&target, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
-    let findings = design.findings(&searched);
-    let stored = args.store(&design, &findings, &searched.report);
+    let findings = target.findings(&searched);
+    let stored = args.store(&target, &findings, &searched.report);
     let stored = args.ci.report_on_error(stored, &args.scenario, args.reproduce())?;
     let has_all_runs = args.search_options().runs <= searched.report.runs;
     let reached_limit = args.sweep.is_none() && (deadline.is_expired() || has_all_runs);
     let was_interrupted = stop.load(Ordering::Relaxed) && !reached_limit;
-    let inconclusive = match findings.is_empty() && design.exceeded(&searched).is_empty() {
+    let inconclusive = match findings.is_empty() && target.exceeded(&searched).is_empty() {
         true => {
-            was_interrupted.then_some("the search was interrupted").or(design.doubt(&searched)?)
+            was_interrupted.then_some("the search was interrupted").or(target.doubt(&searched)?)
         }
         false => None,
     };
-    let notes = Notes::of_scenario(&design.read(&[])?, &design.registry);
+    let notes = Notes::of_scenario(&target.read(&[])?, &target.registry);
     let results =
-        Results { design: &design, searched, findings, stored, inconclusive, hypothetical, notes };
+        Results { target: &target, searched, findings, stored, inconclusive, hypothetical, notes };
     results.print(&args.output);
-    let saved = args.save_unminimised(&design, &results.searched.report);
+    let saved = args.save_unminimised(&target, &results.searched.report);
     let accepted = args.accept_findings(&results.findings, results.searched.report.runs);
     results.conclude(args, saved.and(accepted))
 }
 
-fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {
-    let spec = DesignSpec {
+fn target_of(finding: &str, registry: &Registry) -> Result<FuzzTarget, Failure> {
+    let spec = TargetSpec {
         file: finding,
         sets: &[],
         injected_bugs: &[],
         reproduce: replay_command(Path::new(finding)),
         folder: Path::new(FINDINGS),
     };
-    Ok(Design::open(spec, registry.clone())?)
+    Ok(FuzzTarget::open(spec, registry.clone())?)
 }
 
 /// Whether the fuzzer aborts a finding's run at the event limit. Fails if the run panics.
@@ -500,7 +500,7 @@ pub(super) fn reaches_event_limit(
     finding: &Finding,
     registry: &Registry,
 ) -> Result<bool, Failure> {
-    Ok(design_of(file, registry)?.reaches_event_limit(finding.seed)?)
+    Ok(target_of(file, registry)?.reaches_event_limit(finding.seed)?)
 }
 
 /// The result of retrying a finding with other fault timings.
@@ -519,17 +519,17 @@ pub(super) fn vary_timings(
     registry: &Registry,
     pool: &Pool<'_>,
 ) -> Result<RetimingResult, Failure> {
-    let design = design_of(file, registry)?;
-    let NeighbourReport { found, held, unseen } = design.vary_timings(finding, runs, pool)?;
+    let target = target_of(file, registry)?;
+    let NeighbourReport { found, held, unseen } = target.vary_timings(finding, runs, pool)?;
     let Some(FailingRun { seed, plan, violation, .. }) = &found else {
         return Ok(RetimingResult::Passed { held, unseen });
     };
     let faults = format!(
         "fault={}",
-        serialize::standard_list(&design.full_schedule(plan)?, &design.vocabulary)
+        serialize::standard_list(&target.full_schedule(plan)?, &target.vocabulary)
     );
     let mut argv = [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
-    for set in design.sets.into_iter().chain([faults]) {
+    for set in target.sets.into_iter().chain([faults]) {
         argv.extend(["--set".to_string(), set]);
     }
     Ok(RetimingResult::Violated { property: violation.property, reproduce: quoted(&argv) })

@@ -18,8 +18,8 @@ use hadr_text::plural;
 use super::FuzzArgs;
 use crate::cli::common::{Format, OutputArgs, print_stderr};
 use crate::cli::{Failure, Outcome, locations};
-use crate::fuzz::design::{Design, Searched};
 use crate::fuzz::store::Stored;
+use crate::fuzz::target::{FuzzTarget, Searched};
 
 /// Printed for a finding that patching removes, if no single known bug explains it.
 const UNNAMED_BUG_NOTE: &str = "  The violation disappears when all known upstream bugs are \
@@ -28,7 +28,7 @@ const UNNAMED_BUG_NOTE: &str = "  The violation disappears when all known upstre
 
 /// A finished campaign.
 pub(super) struct Results<'a> {
-    pub(super) design: &'a Design,
+    pub(super) target: &'a FuzzTarget,
     pub(super) searched: Searched,
     pub(super) findings: Vec<(FailingRun, CauseGroup)>,
     /// The saved form of each finding.
@@ -47,7 +47,7 @@ impl Results<'_> {
     }
 
     fn print_text(&self, output: &OutputArgs) {
-        let (paint, Results { design, searched, .. }) = (output.paint(), self);
+        let (paint, Results { target, searched, .. }) = (output.paint(), self);
         self.stored.iter().zip(&self.findings).for_each(|(stored, (found, group))| {
             self.print_finding(stored, (found, group), output);
         });
@@ -55,8 +55,8 @@ impl Results<'_> {
             true => hadr_report::fuzz::text::statistics(&searched.report, paint),
             false => hadr_report::fuzz::text::without_tables(&searched.report, paint),
         };
-        page += &hadr_report::fuzz::runbook::text(&design.step_coverage(&searched.report));
-        page += &causes::accepted_text(&design.acceptance(searched));
+        page += &hadr_report::fuzz::runbook::text(&target.step_coverage(&searched.report));
+        page += &causes::accepted_text(&target.acceptance(searched));
         page += &notes::screen(&self.notes, NoteStyle::complete(paint, 1));
         page += &match self.failures() {
             0 => {
@@ -98,11 +98,11 @@ impl Results<'_> {
     /// The findings, and the exceeded shares of which a merge has no run.
     fn failures(&self) -> usize {
         let unaccepted = self.findings.iter().filter(|(_, group)| group.accepted.is_none());
-        unaccepted.count() + self.design.exceeded(&self.searched).len()
+        unaccepted.count() + self.target.exceeded(&self.searched).len()
     }
 
     fn nothing_found(&self) -> &'static str {
-        if self.design.accepted.iter().all(Accepted::is_promise) {
+        if self.target.accepted.iter().all(Accepted::is_promise) {
             "no violations found"
         } else {
             "no new violations found"
@@ -121,21 +121,21 @@ impl Results<'_> {
         let found = self.findings.iter().map(|(found, _)| found.clone()).collect();
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
         let mut json = hadr_report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
-        causes::extend_json(&mut json, &self.design.acceptance(&self.searched), &self.findings);
-        hadr_report::fuzz::runbook::extend_json(&mut json, &self.design.step_coverage(&by_cause));
+        causes::extend_json(&mut json, &self.target.acceptance(&self.searched), &self.findings);
+        hadr_report::fuzz::runbook::extend_json(&mut json, &self.target.step_coverage(&by_cause));
         notes::write_to(&self.notes, &mut json);
         json
     }
 
     /// Writes the CI reports. `saved` is the outcome of writing the campaign's other files.
     pub(super) fn conclude(&self, args: &FuzzArgs, saved: Outcome) -> Outcome {
-        let Results { design, searched, inconclusive, .. } = self;
-        let accepted = causes::accepted_results(&design.acceptance(searched));
+        let Results { target, searched, inconclusive, .. } = self;
+        let accepted = causes::accepted_results(&target.acceptance(searched));
         if 0 < self.failures() {
-            let scenario = design.read(&[])?;
+            let scenario = target.read(&[])?;
             let mut results: Vec<TestResult> = Vec::new();
             for ((found, group), stored) in self.findings.iter().zip(&self.stored) {
-                let mut result = ci_result(design, &scenario, (found, stored));
+                let mut result = ci_result(target, &scenario, (found, stored));
                 if args.output.style.quiet {
                     print_stderr(&format!(
                         "{}: {}\n  {}",
@@ -154,7 +154,7 @@ impl Results<'_> {
         args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
         let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
         let claim = format!("{} in {} runs{but}", self.nothing_found(), searched.report.runs);
-        let (name, file) = (design.reproduce.clone(), args.scenario.clone());
+        let (name, file) = (target.reproduce.clone(), args.scenario.clone());
         let property = inconclusive.map(|_| TestResult::INCONCLUSIVE.to_string());
         if inconclusive.is_some() {
             print_stderr(&format!("inconclusive: {claim}"));
@@ -172,7 +172,7 @@ impl Results<'_> {
 /// Locates the result at the role of the first fault's target, because the finding's own file is
 /// not in the pull request.
 fn ci_result(
-    design: &Design,
+    target: &FuzzTarget,
     scenario: &Scenario,
     (found, stored): (&FailingRun, &Stored),
 ) -> TestResult {
@@ -180,7 +180,7 @@ fn ci_result(
     let targets = faults.flat_map(|fault| fault.target.split(' '));
     let placed = |name| scenario.topology.processes.iter().find(|placed| placed.name == name);
     let roles: Vec<&str> = targets.filter_map(placed).map(|placed| &*placed.role).collect();
-    let (file, line) = locations::of_roles(&roles, &design.file, &design.vocabulary);
+    let (file, line) = locations::of_roles(&roles, &target.file, &target.vocabulary);
     TestResult {
         name: found.violation.property.to_string(),
         file,

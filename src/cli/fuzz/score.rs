@@ -18,27 +18,27 @@ use serde_json::{Value, json};
 use super::super::Failure;
 use super::super::common::print_stderr;
 use crate::files::{Disk, write_file};
-use crate::fuzz::design::{Design, SearchOptions};
+use crate::fuzz::target::{FuzzTarget, SearchOptions};
 
 pub(super) const FILE: &str = "plants.json";
 
 /// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
 /// (any, if empty).
 pub(super) fn score(
-    design: &mut Design,
+    target: &mut FuzzTarget,
     (prefixes, grades, base_seeds): (&[String], &[String], u64),
     options: SearchOptions<'_>,
     pool: &Pool<'_>,
 ) -> Result<String, Failure> {
     let wanted = |name: &str| prefixes.iter().any(|prefix| name.starts_with(prefix.as_str()));
-    let registry = design.registry.clone();
+    let registry = target.registry.clone();
     let bugs: Vec<_> = registry.bugs().filter(|bug| wanted(bug.name)).collect();
     if bugs.is_empty() {
         let message =
             format!("--score {}: no bug name matches; see `hadr list bugs`", prefixes.join(","));
         return Err(Failure::BadInput(message));
     }
-    let file = design.folder.join(FILE);
+    let file = target.folder.join(FILE);
     let mut cache = read(&file);
     // Cached results are valid only for the same model and fuzzer versions.
     let models: Vec<_> =
@@ -48,13 +48,13 @@ pub(super) fn score(
     let is_selected =
         |grade: &str| grades.is_empty() || grades.iter().any(|selected| selected == grade);
     for bug in bugs.into_iter().filter(|bug| is_selected(bug.difficulty.name())) {
-        design.injected_bugs = vec![bug.name.to_string()];
-        let hash = design.fault_free(&[])?.hash;
+        target.injected_bugs = vec![bug.name.to_string()];
+        let hash = target.fault_free(&[])?.hash;
         for base_seed in (0..base_seeds).map(|nth| options.base_seed.wrapping_add(nth)) {
             let options = SearchOptions { base_seed, ..options };
             let key = format!("{} {} {hash:016x} {models}", bug.name, options_key(options));
             if !cache.contains_key(&key) {
-                let result = run_campaign(design, options, pool)?;
+                let result = run_campaign(target, options, pool)?;
                 if pool.stop.load(Ordering::Relaxed) {
                     let name = bug.name;
                     print_stderr(&format!(
@@ -95,13 +95,13 @@ fn read(file: &Path) -> BTreeMap<String, Value> {
 }
 
 fn run_campaign(
-    design: &Design,
+    target: &FuzzTarget,
     options: SearchOptions<'_>,
     pool: &Pool<'_>,
 ) -> Result<Value, Failure> {
-    let findings = design.search(options, pool)?.findings();
+    let findings = target.search(options, pool)?.findings();
     let Some((found, group)) = findings.first() else { return Ok(json!({ "runs": options.runs })) };
-    let stored = design.store(found, &group.cause, pool)?;
+    let stored = target.store(found, &group.cause, pool)?;
     let file = stored.path.file_name().unwrap_or_default().to_string_lossy();
     if let Some(both) = &stored.coincidence {
         return Ok(json!({ "runs": found.run, "file": file, "missed": coincidence(both) }));

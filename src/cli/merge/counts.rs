@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::cli::common::{Format, print_stderr};
 use crate::cli::fuzz::FuzzArgs;
 use crate::cli::{Failure, Outcome};
-use crate::fuzz::design::{Design, DesignSpec};
+use crate::fuzz::target::{FuzzTarget, TargetSpec};
 
 pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcome {
     let reproduce = args.reproduce();
@@ -98,7 +98,8 @@ fn inconclusive_reason(
     registry: Registry,
 ) -> Option<&'static str> {
     let (file, sets, reproduce) = (&args.scenario, &args.set.sets, args.reproduce());
-    let spec = DesignSpec { file, sets, injected_bugs: &[], reproduce, folder: &args.out };
-    let reason = Design::open(spec, registry).and_then(|design| design.inconclusive_reason(total));
+    let spec = TargetSpec { file, sets, injected_bugs: &[], reproduce, folder: &args.out };
+    let reason =
+        FuzzTarget::open(spec, registry).and_then(|target| target.inconclusive_reason(total));
     reason.unwrap_or(Some("the scenario cannot be read to check its workload and horizon"))
 }

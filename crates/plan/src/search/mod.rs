@@ -1,4 +1,4 @@
-//! Finds the cheapest plan that the arithmetic and the lessons allow.
+//! Finds the cheapest plan that the arithmetic and the constraints allow.
 
 mod needs;
 mod packing;
@@ -12,14 +12,14 @@ use self::needs::{Need, undominated};
 pub(crate) use self::packing::load;
 use self::packing::{Orders, Packing, Progress};
 use crate::Protection;
-use crate::arithmetic::{Queue, Subject};
-use crate::choice::{Candidate, Choice, Frame};
+use crate::arithmetic::{Deployment, Queue};
+use crate::choice::{Candidate, Choice, SiteSetup};
+use crate::constraints::{Constraints, Evidence};
 use crate::cost::{self, Costs};
 use crate::design::Timeouts;
 use crate::estate::{Estate, Targets};
-use crate::lessons::{Evidence, Lessons};
 
-/// The partial plans that are tried for one frame and one pair of bandwidths.
+/// The partial plans that are tried for one setup and one pair of bandwidths.
 const NODES: u64 = 500_000;
 /// The same for a first bound, and for the many questions that only explain the answer.
 const QUICK_NODES: u64 = 2_000;
@@ -33,10 +33,10 @@ type Remembered = Vec<(Request, Rc<[Need]>)>;
 pub(crate) struct Search<'a> {
     pub(crate) estate: &'a Estate,
     pub(crate) costs: &'a Costs,
-    pub(crate) lessons: &'a Lessons,
+    pub(crate) constraints: &'a Constraints,
     evidence: Evidence,
-    frames: Vec<Frame>,
-    /// By frame and application.
+    setups: Vec<SiteSetup>,
+    /// By setup and application.
     needs: RefCell<Vec<Remembered>>,
 }
 
@@ -66,13 +66,13 @@ impl<'a> Search<'a> {
     pub(crate) fn new(
         estate: &'a Estate,
         costs: &'a Costs,
-        lessons: &'a Lessons,
+        constraints: &'a Constraints,
         evidence: Evidence,
         timeouts: [Timeouts; 2],
     ) -> Search<'a> {
-        let frames = Frame::all(estate, timeouts);
-        let needs = RefCell::new(vec![Vec::new(); frames.len() * estate.applications.len()]);
-        Search { estate, costs, lessons, evidence, frames, needs }
+        let setups = SiteSetup::all(estate, timeouts);
+        let needs = RefCell::new(vec![Vec::new(); setups.len() * estate.applications.len()]);
+        Search { estate, costs, constraints, evidence, setups, needs }
     }
 
     /// The same search of another estate or with other evidence.
@@ -80,7 +80,7 @@ impl<'a> Search<'a> {
         Search::new(
             estate,
             self.costs,
-            self.lessons,
+            self.constraints,
             evidence,
             [Timeouts::Tuned, Timeouts::Default],
         )
@@ -110,13 +110,13 @@ impl<'a> Search<'a> {
         let estate = self.estate;
         let orders: Orders = Queue::ALL.map(|queue| queue.order(estate, query.targets));
         let mut found = Found { candidate: None, is_complete: true };
-        for (index, frame) in self.frames.iter().enumerate() {
-            let fixed = cost::total(&cost::of_frame(estate, frame));
+        for (index, setup) in self.setups.iter().enumerate() {
+            let fixed = cost::total(&cost::of_setup(estate, setup));
             let needs = (0..query.targets.len()).map(|at| self.needs(index, at, query));
             let needs = needs.map(|own| Some(own).filter(|own| !own.is_empty()));
             let Some(needs) = needs.collect::<Option<Vec<_>>>() else { continue };
 
-            let [remote, partner] = frame.link_sites().map(|site| cost::link_options(estate, site));
+            let [remote, partner] = setup.link_sites().map(|site| cost::link_options(estate, site));
             let fastest = [&remote, &partner].map(|options| options[options.len() - 1].0);
             let Some(best_case) = Packing::new(estate, &needs, &orders, fastest) else { continue };
             let least = best_case.least_cost();
@@ -143,7 +143,7 @@ impl<'a> Search<'a> {
                     if let Some(choices) = progress.best {
                         bound = shared + progress.bound;
                         found.candidate =
-                            Some(Candidate { frame: *frame, links, choices, annual_cost: bound });
+                            Some(Candidate { setup: *setup, links, choices, annual_cost: bound });
                         if wants_any {
                             return found;
                         }
@@ -158,27 +158,32 @@ impl<'a> Search<'a> {
         found
     }
 
-    fn needs(&self, frame_index: usize, at: usize, query: Query<'_>) -> Rc<[Need]> {
+    fn needs(&self, setup_index: usize, at: usize, query: Query<'_>) -> Rc<[Need]> {
         let only = query.only.filter(|(index, _)| *index == at).map(|(_, protection)| protection);
         let (request, mut all) = ((query.targets[at], only), self.needs.borrow_mut());
-        let recent = &mut all[frame_index * query.targets.len() + at];
+        let recent = &mut all[setup_index * query.targets.len() + at];
         let entry = match recent.iter().position(|(known, _)| *known == request) {
             Some(position) => recent.remove(position),
-            None => (request, self.find_needs(&self.frames[frame_index], at, &request).into()),
+            None => (request, self.find_needs(&self.setups[setup_index], at, &request).into()),
         };
         recent.truncate(REQUESTS_KEPT - 1);
         recent.insert(0, entry);
         recent[0].1.clone()
     }
 
-    fn find_needs(&self, frame: &Frame, at: usize, (targets, only): &Request) -> Vec<Need> {
+    fn find_needs(&self, setup: &SiteSetup, at: usize, (targets, only): &Request) -> Vec<Need> {
         let (estate, application) = (self.estate, &self.estate.applications[at]);
-        let choices = Choice::all(application, frame).into_iter();
+        let choices = Choice::all(application, setup).into_iter();
         let asked = choices.filter(|choice| only.is_none_or(|only| only == choice.protection()));
         undominated(asked.filter_map(|choice| {
-            let subject = Subject { estate, application, frame, choice };
-            let cost = cost::total(&self.costs.of_application(at, &subject).cost);
-            Need::of(&subject, cost, targets, &self.lessons.about(subject.shape(), self.evidence))
+            let deployment = Deployment { estate, application, setup, choice };
+            let cost = cost::total(&self.costs.of_application(at, &deployment).cost);
+            Need::of(
+                &deployment,
+                cost,
+                targets,
+                &self.constraints.about(deployment.shape(), self.evidence),
+            )
         }))
     }
 }

@@ -3,10 +3,10 @@
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;
-use crate::arithmetic::{Queue, Restore, Subject};
+use crate::arithmetic::{Deployment, Queue, Restore};
 use crate::choice::{Choice, Links};
+use crate::constraints::Known;
 use crate::estate::{Measure, Target, Targets};
-use crate::lessons::Known;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Need {
@@ -24,22 +24,22 @@ pub(super) struct Need {
 impl Need {
     /// `None` if the choice misses a target however much bandwidth it gets.
     pub(super) fn of(
-        subject: &Subject<'_>,
+        deployment: &Deployment<'_>,
         cost: u64,
         targets: &Targets,
         known: &Known<'_>,
     ) -> Option<Need> {
         known.is_usable(targets.get(Target::WRITE_LATENCY)).then_some(())?;
-        let choice = subject.choice;
+        let choice = deployment.choice;
         let mut need = Need {
             choice,
             cost,
-            link_use: subject.link_use(),
-            first_copy_use: subject.first_copy_use(targets.get(Target::FIRST_COPY)),
+            link_use: deployment.link_use(),
+            first_copy_use: deployment.first_copy_use(targets.get(Target::FIRST_COPY)),
             load_max: 1.0,
             restores: [None; _],
         };
-        for disaster in Disaster::for_design(&subject.shape(), targets) {
+        for disaster in Disaster::for_design(&deployment.shape(), targets) {
             let allowance = |measure| {
                 known.allowance(
                     &choice,
@@ -49,7 +49,7 @@ impl Need {
                 )
             };
             let (route, rto, rpo) =
-                (subject.route(disaster)?, allowance(Measure::Rto)?, allowance(Measure::Rpo)?);
+                (deployment.route(disaster)?, allowance(Measure::Rto)?, allowance(Measure::Rpo)?);
             (route.fixed <= rto).then_some(())?;
             need.load_max = need.load_max.min(route.source.load_max(rpo)?);
             if let Some(restore) = route.restore {

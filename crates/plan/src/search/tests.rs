@@ -10,11 +10,11 @@ use super::*;
 use crate::Disaster;
 use crate::arithmetic::{first_copy_time, whole};
 use crate::conflicts::relax;
+use crate::constraints::{Constraint, Miss};
 use crate::cost::Fleet;
 use crate::estate::{Application, Configuration, EstateFile, ExistingLink, Measure, Target};
 use crate::exhaustive::all_candidates;
 use crate::finalist::Finalist;
-use crate::lessons::{Lesson, Miss};
 
 const TIMEOUTS: [Timeouts; 2] = [Timeouts::Default, Timeouts::Tuned];
 
@@ -72,9 +72,9 @@ fn costs(estate: &Estate) -> Costs {
     Costs::with(estate, fleet).unwrap()
 }
 
-fn cheapest(estate: &Estate, lessons: &Lessons) -> Option<Candidate> {
+fn cheapest(estate: &Estate, constraints: &Constraints) -> Option<Candidate> {
     let costs = costs(estate);
-    let search = Search::new(estate, &costs, lessons, Evidence::All, TIMEOUTS);
+    let search = Search::new(estate, &costs, constraints, Evidence::All, TIMEOUTS);
     let found = search.cheapest(Query::of(&estate.targets()));
     assert!(found.is_complete);
     found.candidate
@@ -82,30 +82,31 @@ fn cheapest(estate: &Estate, lessons: &Lessons) -> Option<Candidate> {
 
 /// No plan counts as dearer than any.
 fn least_cost(estate: &Estate) -> u64 {
-    cheapest(estate, &Lessons::default()).map_or(u64::MAX, |candidate| candidate.annual_cost)
+    cheapest(estate, &Constraints::default()).map_or(u64::MAX, |candidate| candidate.annual_cost)
 }
 
 /// Judges a candidate by the figures that would be reported, without the search's data structures.
 fn is_within_targets(estate: &Estate, candidate: &Candidate) -> bool {
-    let (targets, lessons) = (estate.targets(), Lessons::default());
+    let (targets, constraints) = (estate.targets(), Constraints::default());
     let survives =
         candidate.choices.iter().zip(&estate.applications).all(|(choice, application)| {
-            let subject = Subject { estate, application, frame: &candidate.frame, choice: *choice };
-            let (shape, own) = (subject.shape(), &application.targets);
-            lessons.about(shape, Evidence::All).is_usable(own.get(Target::WRITE_LATENCY))
+            let deployment =
+                Deployment { estate, application, setup: &candidate.setup, choice: *choice };
+            let (shape, own) = (deployment.shape(), &application.targets);
+            constraints.about(shape, Evidence::All).is_usable(own.get(Target::WRITE_LATENCY))
                 && Disaster::for_design(&shape, own).into_iter().all(|disaster| {
                     let limit = own.limit(Measure::Rto, disaster.class());
-                    subject.route(disaster).is_some_and(|route| route.fixed <= limit)
+                    deployment.route(disaster).is_some_and(|route| route.fixed <= limit)
                 })
         });
     if !survives {
         return false;
     }
 
-    let parts = Finalist::new(estate, candidate, &targets, &lessons).parts;
-    let subjects = Vec::from_iter(parts.iter().map(|part| part.subject));
+    let parts = Finalist::new(estate, candidate, &targets, &constraints).parts;
+    let deployments = Vec::from_iter(parts.iter().map(|part| part.deployment));
     let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
-    (0..2).all(|link| first_copy_time(&subjects, link, candidate.links[link]) <= first_copy_max)
+    (0..2).all(|link| first_copy_time(&deployments, link, candidate.links[link]) <= first_copy_max)
         && parts.iter().all(|part| {
             part.computed.iter().all(|it| {
                 let limit = |measure| part.targets.limit(measure, it.disaster.class());
@@ -149,11 +150,11 @@ proptest! {
         all in prop::collection::vec(application(), 1..6),
     ) {
         let mut estate = estate(&sites, &numbered(all));
-        let (costs, lessons) = (costs(&estate), Lessons::default());
-        let search = Search::new(&estate, &costs, &lessons, Evidence::All, TIMEOUTS);
+        let (costs, constraints) = (costs(&estate), Constraints::default());
+        let search = Search::new(&estate, &costs, &constraints, Evidence::All, TIMEOUTS);
         let relaxed = relax(&search, &estate.targets()).targets.unwrap();
         estate.applications.iter_mut().zip(relaxed).for_each(|(it, own)| it.targets = own);
-        prop_assert!(is_within_targets(&estate, &cheapest(&estate, &lessons).unwrap()));
+        prop_assert!(is_within_targets(&estate, &cheapest(&estate, &constraints).unwrap()));
     }
 
     #[test]
@@ -192,7 +193,8 @@ proptest! {
         let (mut sorted, reversed) = (all.clone(), Vec::from_iter(sites.iter().rev().copied()));
         sorted.sort();
         let [one, two] = [estate(&sites, &all), estate(&reversed, &sorted)];
-        prop_assert_eq!(cheapest(&one, &Lessons::default()), cheapest(&two, &Lessons::default()));
+        let none = Constraints::default();
+        prop_assert_eq!(cheapest(&one, &none), cheapest(&two, &none));
     }
 }
 
@@ -201,9 +203,9 @@ fn first_copy_also_sizes_the_link_to_the_partner() {
     let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\nrto = \"any\"\n\
                 rpo = \"0\"\ntargets.logical = \"any\"\n";
     let estate = estate(&[200, 1_500], &[(0, lake.to_owned())]);
-    let found = cheapest(&estate, &Lessons::default()).unwrap();
+    let found = cheapest(&estate, &Constraints::default()).unwrap();
     // 1,000 TB in 30 days and 1 TB a day are 3.18 Gbit/s.
-    assert_eq!(found.links[found.frame.partner_link()], 4.0);
+    assert_eq!(found.links[found.setup.partner_link()], 4.0);
 }
 
 #[test]
@@ -213,11 +215,11 @@ fn a_near_miss_buys_bandwidth_instead_of_another_design() {
     let mut estate = estate(&[600], &[(0, lake.to_owned())]);
     // The restore must be what sets the bandwidth.
     estate.applications[0].targets.set(Target::FIRST_COPY, None);
-    let mut lessons = Lessons::default();
-    let first = cheapest(&estate, &lessons).unwrap();
+    let mut constraints = Constraints::default();
+    let first = cheapest(&estate, &constraints).unwrap();
     assert_eq!(first.links[0], 1.0, "1 PB takes 92.6 days at 1 Gbit/s");
 
-    let finalist = Finalist::new(&estate, &first, &estate.targets(), &lessons);
+    let finalist = Finalist::new(&estate, &first, &estate.targets(), &constraints);
     let limit = estate.applications[0].targets.limit(Measure::Rto, FailureClass::Logical);
     let miss = Miss {
         disaster: Disaster::Ransomware,
@@ -227,9 +229,9 @@ fn a_near_miss_buys_bandwidth_instead_of_another_design() {
         backups: None,
     };
     for timeouts in TIMEOUTS {
-        let shape = crate::design::Shape { timeouts, ..finalist.parts[0].subject.shape() };
-        lessons.add(shape, Lesson::Misses(miss), true);
+        let shape = crate::design::Shape { timeouts, ..finalist.parts[0].deployment.shape() };
+        constraints.add(shape, Constraint::Misses(miss), true);
     }
-    let second = cheapest(&estate, &lessons).unwrap();
+    let second = cheapest(&estate, &constraints).unwrap();
     assert_eq!((second.links[0], &second.choices), (2.0, &first.choices));
 }

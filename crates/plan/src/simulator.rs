@@ -19,7 +19,7 @@ use crate::arithmetic::COPY_INTERVALS;
 use crate::design::{Shape, load_text, writes_data};
 use crate::finalist::Part;
 
-/// Of the jobs in the main site, while their latency is measured.
+/// The pause between the jobs of the main site while their latency is measured.
 const LATENCY_PACE: SimDuration = SimDuration::from_secs(1);
 
 /// The means to run scenarios.
@@ -50,7 +50,7 @@ impl From<Diagnostic> for PlanError {
 /// The runs of one design under one disaster, from one first seed.
 type Key = (Rc<str>, Disaster, u64);
 
-pub(crate) struct Lab<'a> {
+pub(crate) struct Simulator<'a> {
     environment: &'a Environment<'a>,
     pub(crate) vocabulary: Vocabulary,
     confidence: Confidence,
@@ -62,11 +62,17 @@ pub(crate) struct Lab<'a> {
     figures: BTreeMap<Key, Rc<CellFigures>>,
 }
 
-impl<'a> Lab<'a> {
-    pub(crate) fn new(environment: &'a Environment<'a>, confidence: Confidence) -> Lab<'a> {
-        let (disasters, runs, latencies, figures) = Default::default();
-        let vocabulary = Vocabulary::of(&environment.evaluator.registry);
-        Lab { environment, vocabulary, confidence, disasters, runs, latencies, figures }
+impl<'a> Simulator<'a> {
+    pub(crate) fn new(environment: &'a Environment<'a>, confidence: Confidence) -> Simulator<'a> {
+        Simulator {
+            environment,
+            vocabulary: Vocabulary::of(&environment.evaluator.registry),
+            confidence,
+            disasters: BTreeMap::new(),
+            runs: BTreeMap::new(),
+            latencies: BTreeMap::new(),
+            figures: BTreeMap::new(),
+        }
     }
 
     /// The number of distinct designs that were simulated, and of their runs.
@@ -77,7 +83,7 @@ impl<'a> Lab<'a> {
     }
 
     fn design(&self, part: &Part<'_>, text: &str) -> Result<Scenario, PlanError> {
-        let name = &part.subject.application.name;
+        let name = &part.deployment.application.name;
         let design = load_text(name, text, &self.vocabulary)?;
         match self.environment.evaluator.rejection(&design) {
             None => Ok(design),
@@ -106,10 +112,10 @@ impl<'a> Lab<'a> {
     ) -> Result<Vec<Rc<CellFigures>>, PlanError> {
         let whole: Rc<str> = (part.volumes.clone() + &part.simulated).into();
         let key = |disaster: &Disaster| (whole.clone(), *disaster, seeds.start);
+        let has_too_few = |known: &Rc<CellFigures>| (known.runs as u64) < seeds.end - seeds.start;
         let mut missing = disasters.to_vec();
-        missing.retain(|it| {
-            self.figures.get(&key(it)).is_none_or(|it| (it.runs as u64) < seeds.end - seeds.start)
-        });
+        missing.retain(|disaster| self.figures.get(&key(disaster)).is_none_or(has_too_few));
+
         if !missing.is_empty() {
             missing.iter().try_for_each(|disaster| self.load_disaster(*disaster))?;
             let figures = self.measure(step, part, &missing, seeds.clone())?;
@@ -130,6 +136,7 @@ impl<'a> Lab<'a> {
         let simulated: Rc<str> = part.simulated.as_str().into();
         let key = |disaster: Disaster| (simulated.clone(), disaster, seeds.start);
 
+        // Data volumes change only the arithmetic, so designs that differ in them share runs.
         let mut cases = Vec::new();
         for &name in disasters {
             let mut case = self.case(part, &design, name)?;
@@ -159,7 +166,7 @@ impl<'a> Lab<'a> {
             let disaster = &self.disasters[&name].name;
             notes.extend(Notes::of_case(&case, disaster, &Targets::default(), registry));
         }
-        Ok(notes.about(&part.subject.application.name))
+        Ok(notes.about(&part.deployment.application.name))
     }
 
     /// A case without runs. The disaster must have been loaded.
@@ -168,8 +175,8 @@ impl<'a> Lab<'a> {
         let scenario = design.with_disaster(disaster, &self.vocabulary);
         let scenario =
             scenario.map_err(|reason| PlanError::Settings(format!("{}: {reason}", design.name)))?;
-        let (prices, registry) =
-            (&part.subject.estate.prices, &self.environment.evaluator.registry);
+        let prices = &part.deployment.estate.prices;
+        let registry = &self.environment.evaluator.registry;
         let model = RecoveryModel::new(design, &disaster.faults, prices, registry);
         // An estate's targets apply at the service level.
         Ok(Case::new(Some(Arc::new(scenario)), model).without_full_recovery())
@@ -181,24 +188,27 @@ impl<'a> Lab<'a> {
         part: &Part<'_>,
         seed: u64,
     ) -> Result<Option<(String, SimDuration)>, PlanError> {
-        let shape = part.subject.shape().synchronous_part();
+        // Only synchronous replication delays a write, so shapes that share it share the result.
+        let shape = part.deployment.shape().synchronous_part();
         if let Some(known) = self.latencies.get(&shape) {
             return Ok(known.clone());
         }
-        let text = part.subject.estate.design(shape, COPY_INTERVALS[2]).text();
+
+        let text = part.deployment.estate.design(shape, COPY_INTERVALS[2]).text();
         let mut design = self.design(part, &text)?;
-        let evaluator @ Evaluator { registry, cache, .. } = &self.environment.evaluator;
         for load in &mut design.loads {
             if let Arrival::Closed { pace } = &mut load.arrival {
                 *pace = LATENCY_PACE;
             }
         }
+
+        let evaluator @ Evaluator { registry, cache, .. } = &self.environment.evaluator;
         let step = format!("measuring {}", design.name);
         let measured =
             evaluator.each(&step, 1, |_| cache.write_latencies(&design, registry, seed))?;
         let services = measured[0].percentiles().filter(|(service, ..)| writes_data(service));
-        let slowest =
-            services.map(|(service, [_, p99], _)| (service.to_owned(), p99)).max_by_key(|it| it.1);
+        let latencies = services.map(|(service, [_, p99], _)| (service.to_owned(), p99));
+        let slowest = latencies.max_by_key(|(_, p99)| *p99);
         self.latencies.insert(shape, slowest.clone());
         Ok(slowest)
     }

@@ -34,8 +34,8 @@ use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
 
-/// The arguments of [`Design::open`], which become the fields of the same names.
-pub(crate) struct DesignSpec<'a> {
+/// The arguments of [`FuzzTarget::open`], which become the fields of the same names.
+pub(crate) struct TargetSpec<'a> {
     pub(crate) file: &'a str,
     pub(crate) sets: &'a [String],
     pub(crate) injected_bugs: &'a [String],
@@ -43,9 +43,9 @@ pub(crate) struct DesignSpec<'a> {
     pub(crate) folder: &'a Path,
 }
 
-/// A scenario to fuzz.
+/// A scenario to fuzz, with the settings of its campaign.
 #[derive(Clone)]
-pub(crate) struct Design {
+pub(crate) struct FuzzTarget {
     pub(crate) file: String,
     pub(crate) sets: Vec<String>,
     pub(crate) injected_bugs: Vec<String>,
@@ -136,11 +136,11 @@ fn generated_faults(finding: &Scenario) -> Vec<Fault> {
     plan
 }
 
-impl Design {
+impl FuzzTarget {
     /// Loads the design and raises its horizon to `HORIZON_MIN`, unless `--set` specifies one.
-    pub(crate) fn open(spec: DesignSpec<'_>, registry: Registry) -> Result<Design, Error> {
+    pub(crate) fn open(spec: TargetSpec<'_>, registry: Registry) -> Result<FuzzTarget, Error> {
         check_bug_names(spec.injected_bugs, &registry)?;
-        let mut design = Design {
+        let mut target = FuzzTarget {
             file: spec.file.to_string(),
             sets: spec.sets.to_vec(),
             injected_bugs: spec.injected_bugs.to_vec(),
@@ -151,20 +151,20 @@ impl Design {
             accepted: beyond_promises(),
             events_max: None,
         };
-        design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
+        target.injected_bugs = merge_bug_names(&target.as_written()?.plants, &target.injected_bugs);
         // The simulated servers keep their data, so no property could show its loss.
-        if design.read(&[])?.faults.iter().any(|fault| DataDamage::of(fault).is_some()) {
+        if target.read(&[])?.faults.iter().any(|fault| DataDamage::of(fault).is_some()) {
             return Err(Error::InvalidInput(format!(
                 "{}: the effect of destroy-data and detect-corruption is computed, so it cannot be \
                  fuzzed; use `hadr compare`, or remove the faults with --set 'fault=[]'",
-                design.file
+                target.file
             )));
         }
-        let is_set = design.sets.iter().any(|set| set.starts_with(HORIZON));
-        if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
-            design.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
+        let is_set = target.sets.iter().any(|set| set.starts_with(HORIZON));
+        if !is_set && target.read(&[])?.run.horizon < HORIZON_MIN {
+            target.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
         }
-        Ok(design)
+        Ok(target)
     }
 
     /// Adds the entries of a file of accepted findings.

@@ -11,7 +11,7 @@ use crate::estate::Measure;
 
 /// Something that ruled out a finalist. It holds for every application with the same shape.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Lesson {
+pub(crate) enum Constraint {
     Diverges,
     /// The p99 without faults, if any write was served.
     WriteLatency(Option<SimDuration>),
@@ -30,7 +30,7 @@ pub(crate) struct Miss {
     pub(crate) backups: Option<(bool, RemoteBackups)>,
 }
 
-/// The lessons that a search respects.
+/// The constraints that a search respects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Evidence {
     ArithmeticOnly,
@@ -39,51 +39,52 @@ pub(crate) enum Evidence {
     All,
 }
 
-/// By shape, each lesson and whether it is firm.
+/// By shape, each constraint and whether it is firm.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lessons(BTreeMap<Shape, Vec<(Lesson, bool)>>);
+pub(crate) struct Constraints(BTreeMap<Shape, Vec<(Constraint, bool)>>);
 
-impl Lessons {
-    pub(crate) fn add(&mut self, shape: Shape, lesson: Lesson, is_firm: bool) {
-        let is_latency = matches!(lesson, Lesson::WriteLatency(_));
+impl Constraints {
+    pub(crate) fn add(&mut self, shape: Shape, constraint: Constraint, is_firm: bool) {
+        let is_latency = matches!(constraint, Constraint::WriteLatency(_));
         let key = if is_latency { shape.synchronous_part() } else { shape };
-        self.0.entry(key).or_default().push((lesson, is_firm));
+        self.0.entry(key).or_default().push((constraint, is_firm));
     }
 
     pub(crate) fn about(&self, shape: Shape, evidence: Evidence) -> Known<'_> {
         let [own, synchronous] = [shape, shape.synchronous_part()].map(|key| {
-            let lessons = self.0.get(&key).filter(|_| evidence != Evidence::ArithmeticOnly);
-            lessons.map_or(&[][..], Vec::as_slice)
+            let constraints = self.0.get(&key).filter(|_| evidence != Evidence::ArithmeticOnly);
+            constraints.map_or(&[][..], Vec::as_slice)
         });
         Known { shape, own, synchronous, evidence }
     }
 }
 
-/// The lessons about one shape.
+/// The constraints about one shape.
 pub(crate) struct Known<'a> {
     shape: Shape,
-    own: &'a [(Lesson, bool)],
+    own: &'a [(Constraint, bool)],
     /// Of the shape's synchronous part, whose write latency it shares.
-    synchronous: &'a [(Lesson, bool)],
+    synchronous: &'a [(Constraint, bool)],
     evidence: Evidence,
 }
 
 impl Known<'_> {
-    fn lessons(&self) -> impl Iterator<Item = &Lesson> {
+    fn constraints(&self) -> impl Iterator<Item = &Constraint> {
         let counts = |is_firm: bool| is_firm || self.evidence == Evidence::All;
-        let shared = self.synchronous.iter().filter(|it| matches!(it.0, Lesson::WriteLatency(_)));
+        let shared =
+            self.synchronous.iter().filter(|it| matches!(it.0, Constraint::WriteLatency(_)));
         self.own
             .iter()
             .chain(shared)
             .filter(move |(_, is_firm)| counts(*is_firm))
-            .map(|(lesson, _)| lesson)
+            .map(|(constraint, _)| constraint)
     }
 
     /// The simulated p99, if it has ruled out a finalist.
     pub(crate) fn write_latency(&self) -> Option<SimDuration> {
-        self.lessons().find_map(|lesson| match lesson {
-            Lesson::WriteLatency(p99) => *p99,
-            Lesson::Diverges | Lesson::Misses(_) => None,
+        self.constraints().find_map(|constraint| match constraint {
+            Constraint::WriteLatency(p99) => *p99,
+            Constraint::Diverges | Constraint::Misses(_) => None,
         })
     }
 
@@ -95,10 +96,10 @@ impl Known<'_> {
             Home::Stretched { km } | Home::ThreeRegions { km } => one_way_latency(km).times(2),
         };
         round_trip < limit
-            && self.lessons().all(|lesson| match lesson {
-                Lesson::Diverges => false,
-                Lesson::WriteLatency(p99) => p99.unwrap_or(SimDuration::MAX) <= limit,
-                Lesson::Misses(_) => true,
+            && self.constraints().all(|constraint| match constraint {
+                Constraint::Diverges => false,
+                Constraint::WriteLatency(p99) => p99.unwrap_or(SimDuration::MAX) <= limit,
+                Constraint::Misses(_) => true,
             })
     }
 
@@ -114,8 +115,8 @@ impl Known<'_> {
         limit: SimDuration,
     ) -> Option<SimDuration> {
         let mut allowance = limit;
-        for lesson in self.lessons().filter(|_| limit != SimDuration::MAX) {
-            let Lesson::Misses(miss) = lesson else { continue };
+        for constraint in self.constraints().filter(|_| limit != SimDuration::MAX) {
+            let Constraint::Misses(miss) = constraint else { continue };
             let backups = (choice.has_local_backups, choice.remote_backups);
             if (miss.disaster, miss.measure) != (disaster, measure)
                 || miss.backups.is_some_and(|tested| tested != backups)
