@@ -2,7 +2,7 @@
 
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_import::{Inputs, import_paths, is_scenario};
-use hadr_report::command_line::program;
+use hadr_report::command_line::CommandLine;
 use hadr_scenario::{Diagnostic, FileReader, Vocabulary};
 use hadr_systems::IMPORTERS;
 
@@ -45,9 +45,9 @@ impl ClusterInput {
         self.paths.iter().map(String::as_str).chain(flags)
     }
 
-    /// The words of the command line that runs `command` on this input.
-    pub(crate) fn command(&self, command: &str) -> Vec<String> {
-        [program(), command].into_iter().chain(self.arguments()).map(str::to_string).collect()
+    /// The command line that runs `command` on this input.
+    pub(crate) fn command(&self, command: &str) -> CommandLine {
+        CommandLine::new(command).args(self.arguments())
     }
 }
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Lineage, Session, Watch, Watched, check_commands};
 use hadr_scenario::{Document, Scenario, Vocabulary};
@@ -83,22 +83,15 @@ impl RunSpec {
 
     /// The command that reproduces this run.
     fn reproduce(&self, seed: u64) -> String {
-        let mut argv = vec![program().to_string(), "run".to_string(), self.scenario.clone()];
-        if let Some(under) = &self.under {
-            argv.extend(["--under".to_string(), under.clone()]);
-        }
-        argv.extend(self.mode.arguments(Mode::Exact));
-        argv.extend(["--seed".to_string(), seed.to_string()]);
-        if let Some(lineage) = &self.lineage {
-            argv.extend(["--lineage".to_string(), lineage.to_string()]);
-        }
-        for set in &self.sets {
-            argv.extend(["--set".to_string(), set.clone()]);
-        }
-        for bug in &self.injected_bugs {
-            argv.extend(["--inject-bug".to_string(), bug.clone()]);
-        }
-        quoted(&argv)
+        CommandLine::new("run")
+            .args([&self.scenario])
+            .options("--under", &self.under)
+            .args(self.mode.arguments(Mode::Exact))
+            .option("--seed", seed)
+            .options("--lineage", &self.lineage)
+            .options("--set", &self.sets)
+            .options("--inject-bug", &self.injected_bugs)
+            .quoted()
     }
 
     /// Loads the scenario with its disaster and injected bugs.

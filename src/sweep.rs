@@ -2,7 +2,7 @@
 
 use hadr_campaign::compare::{Cell, Plan};
 use hadr_campaign::sweep::{Axis, points};
-use hadr_report::command_line::{program, quoted, redact_value};
+use hadr_report::command_line::{CommandLine, redact_value};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::plain_text::printable;
@@ -34,19 +34,15 @@ pub(crate) struct SweepGrid {
 impl SweepSpec<'_> {
     /// The equivalent command line.
     pub(crate) fn reproduce(&self) -> String {
-        let mut argv = vec![program().to_string(), "sweep".to_string()];
-        argv.extend(self.files.iter().cloned());
-        for axis in self.axes {
-            argv.push("--over".to_string());
-            argv.push(format!("{}={}", axis.path, axis.values.join(",")));
-        }
-        argv.extend(self.is_screening.then(|| "--screen".to_string()));
-        argv.extend(["--runs".to_string(), self.runs.to_string()]);
-        argv.extend(["--seed".to_string(), self.seed.to_string()]);
-        for set in self.sets {
-            argv.extend(["--set".to_string(), set.clone()]);
-        }
-        quoted(&argv)
+        let axes = self.axes.iter().map(|axis| format!("{}={}", axis.path, axis.values.join(",")));
+        CommandLine::new("sweep")
+            .args(self.files)
+            .options("--over", axes)
+            .args(self.is_screening.then_some("--screen"))
+            .option("--runs", self.runs)
+            .option("--seed", self.seed)
+            .options("--set", self.sets)
+            .quoted()
     }
 
     /// Every value of `--over` and `--set` as an override, in the order of [`Self::reproduce`].

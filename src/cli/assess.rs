@@ -18,7 +18,7 @@ use super::cache::CacheArgs;
 use super::campaign::step_bar;
 use super::check::outer_file;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted};
+use super::common::{Format, OutputArgs, SetArgs, print, print_stderr};
 use super::compare_targets::{RecoveryTargetArgs, warn_about_full_recovery};
 use super::import::UpstreamArgs;
 use super::outputs::Outputs;
@@ -104,12 +104,14 @@ impl AssessArgs {
     }
 
     fn reproduce(&self, input: &ClusterInput) -> String {
-        let mut words = input.command("assess");
-        let mut add = |flag: &str, value: String| words.extend([flag.to_string(), value]);
-        self.set.sets.iter().for_each(|set| add("--set", set.clone()));
-        add("--runs", self.runs.to_string());
-        add("--seed", self.seed.to_string());
-        quoted(&[words, self.targets.targets().arguments(), self.dr.words()].concat())
+        input
+            .command("assess")
+            .options("--set", &self.set.sets)
+            .option("--runs", self.runs)
+            .option("--seed", self.seed)
+            .args(self.targets.targets().arguments())
+            .args(self.dr.words())
+            .quoted()
     }
 }
 

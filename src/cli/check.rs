@@ -11,12 +11,13 @@ use hadr_core::model::Registry;
 use hadr_import::{ARCHIVE_SEPARATOR, fingerprint};
 use hadr_report::check::{coverage, import_summary, json as check_json, text as check_text};
 use hadr_report::ci::{self, TestResult};
+use hadr_report::command_line::CommandLine;
 use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::{SourceSpan, Vocabulary};
 
-use super::common::{OutputStyle, SetArgs, print, print_stderr, program, quoted};
+use super::common::{OutputStyle, SetArgs, print, print_stderr};
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, locations};
 use crate::cluster_input::{ClusterInput, InspectionError, inspect};
@@ -92,17 +93,13 @@ impl Subject {
 
     /// The command that reproduces a run.
     fn reproduce(&self, sets: &[String]) -> String {
-        let word = |word: &str| word.to_string();
-        let mut run = vec![word(program()), word("run"), self.source.path.clone()];
-        for set in self.source.sets.iter().chain(sets) {
-            run.extend([word("--set"), set.clone()]);
+        let Source { path, import, .. } = &self.source;
+        let all_sets = self.source.sets.iter().chain(sets);
+        let run = CommandLine::new("run").args([path]).options("--set", all_sets).quoted();
+        if import.is_none() {
+            return run;
         }
-        if self.source.import.is_none() {
-            return quoted(&run);
-        }
-        let mut import = self.input.command("import");
-        import.extend([word("-o"), self.source.path.clone()]);
-        format!("{} && {}", quoted(&import), quoted(&run))
+        format!("{} && {run}", self.input.command("import").option("-o", path).quoted())
     }
 
     /// The internal error for a finding that its reproduction scenario does not reproduce.
@@ -146,7 +143,7 @@ fn import_failure(error: &Diagnostic, input: &ClusterInput, format: CheckFormat)
         property: Some("import/refused".to_string()),
         fingerprint: fingerprint(&error.claim),
         claim,
-        reproduce: quoted(&input.command("check")),
+        reproduce: input.command("check").quoted(),
     }];
     match format {
         CheckFormat::Sarif => print(&hadr_report::pretty(&ci::sarif(&results))),

@@ -9,7 +9,6 @@ use clap::{Args, ValueEnum};
 use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::time::SimDuration;
 use hadr_oracle::Verdict;
-pub(super) use hadr_report::command_line::{program, quoted};
 use hadr_report::format::paint::Paint;
 use hadr_scenario::syntax::source::parse_file_override;
 use hadr_scenario::{Document, Vocabulary, load};

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use hadr_report::command_line::CommandLine;
 
-use super::common::{print, program, quoted};
+use super::common::print;
 use super::{Failure, Outcome};
 use crate::files::authorship::Content;
 use crate::files::destination::is_stream;
@@ -51,7 +52,7 @@ pub(super) fn run(args: &InitArgs) -> Outcome {
     }
 
     write_file(file, content)?;
-    let next = quoted(&[program(), command, &name].map(String::from));
+    let next = CommandLine::new(command).args([&name]).quoted();
     print(&format!("Wrote {name}. Edit it, then run: {next}"));
     Ok(())
 }

@@ -148,7 +148,7 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
 fn report_to_ci(command: &Command, path: &str, failure: Failure) -> Outcome {
     let Some(ci) = command.ci() else { return Err(failure) };
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
-    ci.report_on_error(Err(failure), path, super::common::quoted(&Vec::from_iter(argv)))
+    ci.report_on_error(Err(failure), path, hadr_report::command_line::quoted(&Vec::from_iter(argv)))
 }
 
 pub(super) fn check_removals(

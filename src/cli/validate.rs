@@ -10,7 +10,7 @@ use hadr_campaign::drill::load_drill_with_notes;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
@@ -118,15 +118,13 @@ impl ValidateArgs {
     }
 
     fn reproduce(&self) -> String {
-        let mut words = vec![program().to_string(), "validate".to_string()];
-        words.extend(self.measurements.iter().cloned());
-        words.extend(["--scenario".to_string(), self.scenario.clone()]);
-        words.extend(["--runs".to_string(), self.runs.to_string()]);
-        words.extend(["--seed".to_string(), self.seed.to_string()]);
-        for set in &self.set.sets {
-            words.extend(["--set".to_string(), set.clone()]);
-        }
-        quoted(&words)
+        CommandLine::new("validate")
+            .args(&self.measurements)
+            .option("--scenario", &self.scenario)
+            .option("--runs", self.runs)
+            .option("--seed", self.seed)
+            .options("--set", &self.set.sets)
+            .quoted()
     }
 
     /// The scenario that corresponds to a measurement file.

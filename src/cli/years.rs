@@ -11,7 +11,7 @@ use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, r
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
@@ -88,17 +88,13 @@ impl YearsArgs {
         result.group("episodes", Kind::Episode, |stem| is_hash(stem, 8))
     }
 
-    fn command(&self, name: &str, flags: &[(&str, String)]) -> String {
-        let mut argv = [program(), name, &self.design].map(str::to_string).to_vec();
-        let sets = self.set.sets.iter().map(|set| ("--set", set.clone()));
-        argv.extend(sets.chain(flags.to_vec()).flat_map(|(flag, value)| [flag.to_string(), value]));
-        quoted(&argv)
+    fn command(&self, name: &str) -> CommandLine {
+        CommandLine::new(name).args([&self.design]).options("--set", &self.set.sets)
     }
 
     pub(super) fn reproduce(&self) -> String {
-        let mut flags = vec![("--runs", self.runs.to_string()), ("--seed", self.seed.to_string())];
-        flags.extend(self.hazards.clone().map(|file| ("--hazards", file)));
-        self.command("years", &flags)
+        let line = self.command("years").option("--runs", self.runs).option("--seed", self.seed);
+        line.options("--hazards", &self.hazards).quoted()
     }
 
     fn simulate(
@@ -143,9 +139,10 @@ impl YearsArgs {
             (format!("episodes/{}", episode_name(text.as_bytes())), text)
         };
         let repeat = |run: &EpisodeRun| {
-            let under = ("--under", self.out.join(disaster(run).0).display().to_string());
-            let horizon = ("--set", format!("run.horizon={}s", horizon(design, &run.episode)));
-            self.command("run", &[under, horizon, ("--seed", run.seed.to_string())])
+            let under = self.out.join(disaster(run).0);
+            let horizon = format!("run.horizon={}s", horizon(design, &run.episode));
+            let line = self.command("run").option("--under", under.display());
+            line.option("--set", horizon).option("--seed", run.seed).quoted()
         };
         let tallies = estimate.strata.iter().map(|(.., tally)| tally).chain([&estimate.whole]);
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
@@ -194,7 +191,7 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
             design: &design,
             file: &args.design,
             seed: args.seed,
-            inspect_command: &args.command("run", &[]),
+            inspect_command: &args.command("run").quoted(),
             reproduce: &args.reproduce(),
         }
         .run(&registry, &RunCache::default())?;

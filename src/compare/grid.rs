@@ -8,7 +8,7 @@ use hadr_campaign::regression::Criterion;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Record, check_commands};
 use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
@@ -87,13 +87,12 @@ pub(crate) fn run_command(
     under: Option<&str>,
     sets: &[String],
 ) -> String {
-    let mut argv = vec![program(), "run", file];
-    argv.extend(under.iter().flat_map(|file| ["--under", file]));
-    if design.is_sparse() {
-        argv.extend(["--mode", "sparse"]);
-    }
-    argv.extend(sets.iter().flat_map(|set| ["--set", set]));
-    quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
+    CommandLine::new("run")
+        .args([file])
+        .options("--under", under)
+        .options("--mode", design.is_sparse().then_some("sparse"))
+        .options("--set", sets)
+        .quoted()
 }
 
 impl Grid {

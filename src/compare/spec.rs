@@ -3,7 +3,7 @@
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::internal::parse_prices;
@@ -63,36 +63,21 @@ impl CompareSpec {
 
     /// The equivalent command line.
     pub(crate) fn reproduce(&self) -> String {
-        let mut argv = vec![program().to_string(), "compare".to_string()];
-        argv.extend(self.files.iter().cloned());
-        if let Some(baseline) = &self.baseline {
-            argv.extend(["--baseline".to_string(), baseline.clone()]);
-        }
-        if !self.fail_if_worse.is_empty() {
-            let names: Vec<&str> =
-                self.fail_if_worse.iter().map(|criterion| criterion.name()).collect();
-            argv.extend(["--fail-if-worse".to_string(), names.join(",")]);
-        }
-        argv.extend(["--runs".to_string(), self.runs.to_string()]);
-        if let Some(limit) = self.max_runs {
-            argv.extend(["--max-runs".to_string(), limit.to_string()]);
-        }
-        argv.extend(["--seed".to_string(), self.seed.to_string()]);
-        if let Some(percent) = self.precision {
-            argv.extend(["--precision".to_string(), percent.to_string()]);
-        }
-        argv.extend(self.mode.arguments(Mode::Auto));
-        if let Some(trajectories) = self.screen {
-            argv.extend(["--screen".to_string(), trajectories.to_string()]);
-        }
-        for set in &self.sets {
-            argv.extend(["--set".to_string(), set.clone()]);
-        }
-        if let Some(prices) = &self.prices {
-            argv.extend(["--prices".to_string(), prices.clone()]);
-        }
-        argv.extend(self.targets.arguments());
-        quoted(&argv)
+        let criteria = Vec::from_iter(self.fail_if_worse.iter().map(|criterion| criterion.name()));
+        CommandLine::new("compare")
+            .args(&self.files)
+            .options("--baseline", &self.baseline)
+            .options("--fail-if-worse", (!criteria.is_empty()).then(|| criteria.join(",")))
+            .option("--runs", self.runs)
+            .options("--max-runs", self.max_runs)
+            .option("--seed", self.seed)
+            .options("--precision", self.precision)
+            .args(self.mode.arguments(Mode::Auto))
+            .options("--screen", self.screen)
+            .options("--set", &self.sets)
+            .options("--prices", &self.prices)
+            .args(self.targets.arguments())
+            .quoted()
     }
 }
 

@@ -14,7 +14,7 @@ use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::{Environment, PlanError, Sampling};
-use hadr_report::command_line::{program, quoted};
+use hadr_report::command_line::CommandLine;
 use hadr_report::compare::page::Language;
 use hadr_report::plan::{JSON_FILE, Report};
 use hadr_runner::run_cache::RunCache;
@@ -187,15 +187,14 @@ impl Planner {
     /// The equivalent command line.
     pub(crate) fn reproduce(&self) -> String {
         let Sampling { runs, max_runs, first_seed, confidence } = self.sampling;
-        let mut words = vec![program().to_owned(), "plan".to_owned()];
-        words.extend(self.path.clone());
-        for (flag, value) in
-            [("--runs", runs), ("--max-runs", max_runs), ("--seed", Some(first_seed))]
-        {
-            words.extend(value.into_iter().flat_map(|value| [flag.to_owned(), value.to_string()]));
-        }
         let mut targets = Targets::default();
         targets.confidence = confidence;
-        quoted(&[words, targets.arguments()].concat())
+        CommandLine::new("plan")
+            .args(&self.path)
+            .options("--runs", runs)
+            .options("--max-runs", max_runs)
+            .option("--seed", first_seed)
+            .args(targets.arguments())
+            .quoted()
     }
 }

@@ -17,9 +17,36 @@ pub fn program() -> &'static str {
     CUSTOM_PROGRAM.get().map_or("hadr", String::as_str)
 }
 
+/// Builds a command of this program.
+pub struct CommandLine(Vec<String>);
+
+impl CommandLine {
+    pub fn new(command: &str) -> CommandLine {
+        CommandLine(vec![program().to_owned(), command.to_owned()])
+    }
+
+    pub fn args(mut self, words: impl IntoIterator<Item = impl ToString>) -> CommandLine {
+        self.0.extend(words.into_iter().map(|word| word.to_string()));
+        self
+    }
+
+    pub fn option(self, flag: &str, value: impl ToString) -> CommandLine {
+        self.args([flag, &value.to_string()])
+    }
+
+    /// Repeats the flag for each value, so `None` adds nothing.
+    pub fn options(self, flag: &str, values: impl IntoIterator<Item: ToString>) -> CommandLine {
+        values.into_iter().fold(self, |line, value| line.option(flag, value))
+    }
+
+    pub fn quoted(&self) -> String {
+        quoted(&self.0)
+    }
+}
+
 /// The command that replays a finding or a directory of findings.
 pub fn replay_command(path: &Path) -> String {
-    quoted(&[program().into(), "replay".into(), path.display().to_string()])
+    CommandLine::new("replay").args([path.display()]).quoted()
 }
 
 /// Joins arguments into a shell-quoted command line, without secrets.

@@ -18,7 +18,7 @@ use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_faults::draw::Rare;
-use hadr_report::command_line::{program, quoted, replay_command};
+use hadr_report::command_line::{CommandLine, replay_command};
 use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
@@ -217,39 +217,24 @@ impl FuzzArgs {
     }
 
     pub(super) fn reproduce(&self) -> String {
-        let mut argv = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
-        let mut add = |flag: &str, value: &str| {
-            argv.push(flag.to_string());
-            argv.extend((!value.is_empty()).then(|| value.to_string()));
+        let line = CommandLine::new("fuzz").args([&self.scenario]).option("--seed", self.seed);
+        let line = match (self.sweep, self.time) {
+            (None, Some(time)) => line.option("--time", format!("{time}s")),
+            (None, None) => line.option("--runs", self.runs),
+            (Some(Sweep::Single), _) => line.option("--sweep", "single"),
+            (Some(Sweep::Pairs), _) => line.option("--sweep", "pairs"),
+            (Some(Sweep::AllPairs), _) => line.option("--sweep", "all-pairs"),
         };
-        add("--seed", &self.seed.to_string());
-        match self.sweep {
-            None => match self.time {
-                Some(time) => add("--time", &format!("{time}s")),
-                None => add("--runs", &self.runs.to_string()),
-            },
-            Some(Sweep::Single) => add("--sweep", "single"),
-            Some(Sweep::Pairs) => add("--sweep", "pairs"),
-            Some(Sweep::AllPairs) => add("--sweep", "all-pairs"),
-        }
-        self.also.iter().for_each(|rare| add("--also", rare_kind_name(*rare)));
-        self.set.sets.iter().for_each(|set| add("--set", set));
-        self.plants.iter().for_each(|bug| add("--inject-bug", bug));
-        self.accepted.iter().for_each(|file| add("--accepted", file));
-        self.max_events.iter().for_each(|events| add("--max-events", &events.to_string()));
-        if self.leg != BATCH_RUNS {
-            add("--batch-size", &self.leg.to_string());
-        }
-        if self.keep_going {
-            add("--keep-going", "");
-        }
-        if self.swarm {
-            add("--swarm", "");
-        }
-        if self.past_known {
-            add("--skip-known-bugs", "");
-        }
-        quoted(&argv)
+        line.options("--also", self.also.iter().map(|rare| rare_kind_name(*rare)))
+            .options("--set", &self.set.sets)
+            .options("--inject-bug", &self.plants)
+            .options("--accepted", &self.accepted)
+            .options("--max-events", self.max_events)
+            .options("--batch-size", (self.leg != BATCH_RUNS).then_some(self.leg))
+            .args(self.keep_going.then_some("--keep-going"))
+            .args(self.swarm.then_some("--swarm"))
+            .args(self.past_known.then_some("--skip-known-bugs"))
+            .quoted()
     }
 
     /// Returns `None` if only a shard was run and saved.
@@ -528,9 +513,7 @@ pub(super) fn vary_timings(
         "fault={}",
         serialize::standard_list(&target.full_schedule(plan)?, &target.vocabulary)
     );
-    let mut argv = [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
-    for set in target.sets.into_iter().chain([faults]) {
-        argv.extend(["--set".to_string(), set]);
-    }
-    Ok(RetimingResult::Violated { property: violation.property, reproduce: quoted(&argv) })
+    let run = CommandLine::new("run").args([file]).option("--seed", seed);
+    let reproduce = run.options("--set", target.sets).option("--set", faults).quoted();
+    Ok(RetimingResult::Violated { property: violation.property, reproduce })
 }

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser};
 use hadr_campaign::fuzz::VERSION;
 use hadr_core::model::Registry;
-use hadr_report::command_line::{program, quoted, unquoted};
+use hadr_report::command_line::{CommandLine, unquoted};
 use hadr_report::shard::{Shard, read};
 use hadr_report::versions::Versions;
 use hadr_scenario::syntax::plain_text::printable;
@@ -130,11 +130,8 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
 
 pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let file = args.shards[0].to_string_lossy();
-    let shards = args.ci.report_on_error(
-        gather(&args.shards),
-        &file,
-        quoted(&[program().into(), "merge".into()]),
-    )?;
+    let shards =
+        args.ci.report_on_error(gather(&args.shards), &file, CommandLine::new("merge").quoted())?;
     let (first, Shard { asked: stored, .. }) = &shards[0];
     let unknown = Failure::BadInput(format!(
         "{first}: line 1: this version of hadr cannot merge the stored command"
