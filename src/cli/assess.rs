@@ -1,6 +1,5 @@
 //! `hadr assess`: from a cluster's configuration files to one screen and one report.
 
-use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
@@ -14,8 +13,7 @@ use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
 
 use super::assess_dr::DrArgs;
-use super::cache::CacheArgs;
-use super::campaign::step_bar;
+use super::campaign::{BatchArgs, step_bar};
 use super::check::outer_file;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print, print_stderr};
@@ -70,17 +68,8 @@ pub(super) struct AssessArgs {
           value_parser = value_parser!(u64).range(1..=1_000))]
     runs: u64,
 
-    /// Seed of the first run; further runs use the following seeds
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
-          value_parser = value_parser!(u64).range(..1 << 63))]
-    seed: u64,
-
     #[command(flatten)]
-    pub(super) cache: CacheArgs,
-
-    /// Number of threads [default: all cores]
-    #[arg(long, value_name = "N", help_heading = "Output")]
-    jobs: Option<NonZeroUsize>,
+    pub(super) batch: BatchArgs,
 
     /// Print every note, not only the three most important
     #[arg(long, help_heading = "Output")]
@@ -108,7 +97,7 @@ impl AssessArgs {
             .command("assess")
             .options("--set", &self.set.sets)
             .option("--runs", self.runs)
-            .option("--seed", self.seed)
+            .option("--seed", self.batch.seed)
             .args(self.targets.targets().arguments())
             .args(self.dr.words())
             .quoted()
@@ -136,10 +125,10 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
 
     let (bar, progress) = step_bar(args.output.style.quiet);
-    let silent = Evaluator::new(&registry, &args.cache.runs, args.jobs);
+    let silent = Evaluator::new(&registry, &args.batch.cache.runs, args.batch.jobs);
     let request = Request {
         targets: args.targets.targets(),
-        seeds: args.seed..args.seed + args.runs,
+        seeds: args.batch.seed..args.batch.seed + args.runs,
         dr: args.dr.inputs(),
         reproduce: reproduce.clone(),
     };

@@ -5,6 +5,7 @@ use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use clap::{Args, value_parser};
 use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::internal::{Evaluator, Progress, Timelines};
 use hadr_core::engine::time::SimDuration;
@@ -13,9 +14,26 @@ use hadr_runner::run_cache::RunCache;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::Failure;
+use super::cache::CacheArgs;
 use super::common::print_stderr;
 use super::deadline::Deadline;
 use crate::compare::replicate::{RUNS, Replicator};
+
+/// Flags of the commands that run consecutive seeds on one machine.
+#[derive(Args)]
+pub(super) struct BatchArgs {
+    /// Seed of the first run; further runs use the following seeds
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(..1 << 63))]
+    pub(super) seed: u64,
+
+    #[command(flatten)]
+    pub(super) cache: CacheArgs,
+
+    /// Number of threads [default: all cores]
+    #[arg(long, value_name = "N", help_heading = "Output")]
+    pub(super) jobs: Option<NonZeroUsize>,
+}
 
 /// The progress bar and the Ctrl-C flag of a campaign. The bar is visible only during a batch.
 pub(super) struct Terminal {

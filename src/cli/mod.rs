@@ -211,13 +211,13 @@ const fn cache_args(command: &mut Command) -> Option<(&mut cache::CacheArgs, boo
     if let Command::Compare(args) = command {
         Some((&mut args.folder.cache, args.output.style.quiet))
     } else if let Command::Assess(args) = command {
-        Some((&mut args.cache, args.output.style.quiet))
+        Some((&mut args.batch.cache, args.output.style.quiet))
     } else if let Command::Plan(args) = command {
-        Some((&mut args.cache, args.output.style.quiet))
+        Some((&mut args.batch.cache, args.output.style.quiet))
     } else if let Command::Sweep(args) = command {
         Some((&mut args.cache, args.output.style.quiet))
     } else if let Command::Validate(args) = command {
-        Some((&mut args.cache, args.output.style.quiet))
+        Some((&mut args.batch.cache, args.output.style.quiet))
     } else {
         None
     }

@@ -1,6 +1,5 @@
 //! `hadr plan`: from an estate to the cheapest DR design that meets its targets.
 
-use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, value_parser};
@@ -13,8 +12,7 @@ use hadr_report::plan::{self, Report, ci, text};
 use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 
-use super::cache::CacheArgs;
-use super::campaign::step_bar;
+use super::campaign::{BatchArgs, step_bar};
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, print, print_stderr};
 use super::compare::language;
@@ -60,17 +58,8 @@ pub(super) struct PlanArgs {
           value_parser = value_parser!(u64).range(1..=RUNS_MAX))]
     max_runs: Option<u64>,
 
-    /// Seed of the first run; further runs use the following seeds
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
-          value_parser = value_parser!(u64).range(..1 << 63))]
-    seed: u64,
-
     #[command(flatten)]
-    pub(super) cache: CacheArgs,
-
-    /// Number of threads [default: all cores]
-    #[arg(long, value_name = "N", help_heading = "Output")]
-    jobs: Option<NonZeroUsize>,
+    pub(super) batch: BatchArgs,
 
     /// Print every note, not only the three most important
     #[arg(long, help_heading = "Output")]
@@ -108,9 +97,10 @@ impl PlanArgs {
 pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
     let (bar, progress) = step_bar(args.output.style.quiet);
     let mut planner = Planner::example().on_progress(progress);
-    (planner.path, planner.jobs) = (args.estate.clone(), args.jobs);
+    planner.path = args.estate.clone();
+    planner.jobs = args.batch.jobs;
     planner.sampling = Sampling {
-        first_seed: args.seed,
+        first_seed: args.batch.seed,
         runs: args.runs,
         max_runs: args.max_runs,
         confidence: args.confidence.confidence(),
@@ -127,7 +117,7 @@ pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
         }
     }
 
-    let outcome = planner.search(registry, &args.cache.runs).map_err(Failure::from);
+    let outcome = planner.search(registry, &args.batch.cache.runs).map_err(Failure::from);
     bar.finish_and_clear();
     let outcome = args.ci.report_on_error(outcome, planner.title(), planner.reproduce())?;
     let report = Report::new(&outcome, planner.title(), planner.reproduce(), registry);

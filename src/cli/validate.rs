@@ -1,6 +1,5 @@
 //! `hadr validate`: compares outages measured on a real cluster with a simulated scenario.
 
-use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -14,8 +13,7 @@ use hadr_report::command_line::CommandLine;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
-use super::cache::CacheArgs;
-use super::campaign::Terminal;
+use super::campaign::{BatchArgs, Terminal};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::outputs::Outputs;
 use super::{Failure, Outcome};
@@ -53,17 +51,8 @@ pub(super) struct ValidateArgs {
           value_parser = clap::value_parser!(u64).range(1..=RUNS_MAX))]
     runs: u64,
 
-    /// Seed of the first run; later runs use consecutive seeds
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
-          value_parser = clap::value_parser!(u64).range(..1 << 63))]
-    seed: u64,
-
     #[command(flatten)]
-    pub(super) cache: CacheArgs,
-
-    /// Number of threads [default: all cores]
-    #[arg(long, value_name = "N", help_heading = "Output")]
-    jobs: Option<NonZeroUsize>,
+    pub(super) batch: BatchArgs,
 
     /// Directory for validation.json, validation.md and the distribution plots
     #[arg(
@@ -122,7 +111,7 @@ impl ValidateArgs {
             .args(&self.measurements)
             .option("--scenario", &self.scenario)
             .option("--runs", self.runs)
-            .option("--seed", self.seed)
+            .option("--seed", self.batch.seed)
             .options("--set", &self.set.sets)
             .quoted()
     }
@@ -166,12 +155,15 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         asked: Objectives::by(scenario),
         every: None,
     };
-    let plan =
-        Plan { cells: scenarios.iter().map(cell).collect(), root: args.seed, runs: args.runs };
+    let plan = Plan {
+        cells: scenarios.iter().map(cell).collect(),
+        root: args.batch.seed,
+        runs: args.runs,
+    };
     let reproduce = args.reproduce();
     let terminal = Terminal::new(args.output.style.quiet);
     let replicator = Replicator {
-        evaluator: terminal.evaluator(&registry, &args.cache.runs, args.jobs),
+        evaluator: terminal.evaluator(&registry, &args.batch.cache.runs, args.batch.jobs),
         scenarios: &Vec::from_iter(scenarios.iter().cloned().map(Some)),
         shard: ShardIndex::WHOLE,
         checkpoint: None,
