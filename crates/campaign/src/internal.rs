@@ -33,7 +33,7 @@ pub use crate::recovery::stores::{
     DATABASE, Finder, Group, HDFS, Link, STREAM_LAG, Schedule, Snapshots, Store,
 };
 use crate::volumes::Volumes;
-pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, transfer_time};
+pub use crate::volumes::{COPY_GBIT_S, RESTORE_GBIT_S, seconds, transfer_time, whole};
 
 /// The annual cost of a design, and its items.
 pub fn itemized_cost(design: &Scenario, prices: &PriceList) -> (AnnualCost, CostParts) {

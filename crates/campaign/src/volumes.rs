@@ -200,7 +200,7 @@ pub(crate) fn peak_gbit_s(tb_per_day: f64) -> f64 {
     (3e3 * tb_per_day * GBIT_PER_TB / DAY_S).floor() / 1e3
 }
 
-pub(crate) fn seconds(duration: SimDuration) -> f64 {
+pub fn seconds(duration: SimDuration) -> f64 {
     float(duration.as_nanos()) / 1e9
 }
 
@@ -209,6 +209,6 @@ pub(crate) fn times(duration: SimDuration, factor: f64) -> SimDuration {
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "the value is rounded, and the cast saturates")]
-pub(crate) fn whole(value: f64) -> u64 {
+pub fn whole(value: f64) -> u64 {
     value.round() as u64
 }

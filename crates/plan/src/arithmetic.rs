@@ -3,7 +3,7 @@
 //! No figure here may exceed what the simulation with the shared recovery arithmetic reports, or
 //! the search would prune a plan that works.
 
-use hadr_campaign::internal::{STREAM_LAG, transfer_time};
+use hadr_campaign::internal::{STREAM_LAG, seconds, transfer_time, whole};
 use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
 
@@ -45,17 +45,8 @@ const JOB_START: SimDuration = minutes(1);
 /// Backups can wait for a peak to pass, but need spare bandwidth to catch up afterwards.
 const BACKUP_HEADROOM: f64 = 1.25;
 
-pub(crate) fn seconds(duration: SimDuration) -> f64 {
-    duration.as_nanos() as f64 / 1e9
-}
-
 pub(crate) fn from_seconds(seconds: f64) -> SimDuration {
     SimDuration::from_nanos(whole(seconds * 1e9))
-}
-
-#[expect(clippy::cast_possible_truncation, reason = "the value is rounded, and the cast saturates")]
-pub(crate) fn whole(value: f64) -> u64 {
-    value.round() as u64
 }
 
 /// The mean rate of a daily volume.

@@ -1,10 +1,11 @@
 //! Finds the targets that no plan meets together, and the least change that resolves each conflict.
 
+use hadr_campaign::internal::seconds;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
-use crate::arithmetic::{Deployment, ISOLATION, Source, seconds};
+use crate::arithmetic::{Deployment, ISOLATION, Source};
 use crate::choice::Candidate;
 use crate::constraints::Evidence;
 use crate::cost::link_options;

@@ -6,13 +6,13 @@ use std::collections::btree_map::Entry;
 
 use hadr_campaign::cost::CostParts;
 use hadr_campaign::internal::{
-    backup_size_tb, facility_cost, itemized_cost, object_storage_per_tb, people,
+    backup_size_tb, facility_cost, itemized_cost, object_storage_per_tb, people, whole,
 };
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use crate::PlanError;
-use crate::arithmetic::{COPY_INTERVALS, Deployment, whole};
+use crate::arithmetic::{COPY_INTERVALS, Deployment};
 use crate::choice::{Choice, RemoteBackups, Resumption, SiteSetup};
 use crate::design::{DesignParams, Home, Shape, Standby, Timeouts, load_text};
 use crate::estate::{Application, Estate, Site};

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::assessment::TargetVerdict;
+use hadr_campaign::internal::whole;
 use hadr_campaign::recovery::Seconds;
 
 use crate::arithmetic::first_copy_time;
-use crate::arithmetic::whole;
 use crate::choice::{RemoteBackups, Resumption};
 use crate::conflicts::limit;
 use crate::design::System;

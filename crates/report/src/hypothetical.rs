@@ -9,7 +9,7 @@ use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
-use hadr_systems::notes::HYPOTHETICAL_NOTE;
+use hadr_systems::notes::{HYPOTHETICAL_NOTE, NoteKind, Notes};
 
 use super::ci::TestResult;
 use super::format::paint::{Ink, Paint};
@@ -53,11 +53,6 @@ impl Hypothetical {
         Some(paint.with(Ink::Doubt, &format!("warning: {}", self.note()?)))
     }
 
-    /// The line that explains marked names.
-    fn footnote(&self, paint: Paint) -> Option<String> {
-        Some(paint.with(Ink::Doubt, &format!("{MARK} {}", self.note()?)))
-    }
-
     fn mark<'a>(&self, names: impl Iterator<Item = &'a mut String>) {
         names.filter(|name| self.0.contains(*name)).for_each(|name| name.push_str(MARK));
     }
@@ -81,21 +76,21 @@ impl Hypothetical {
         marked
     }
 
-    /// Labels the CI results of one design.
-    pub fn label_results(&self, mut results: Vec<TestResult>) -> Vec<TestResult> {
-        results.iter_mut().filter(|_| self.note().is_some()).for_each(label_result);
-        results
-    }
-
     /// Adds a line of text below a plot.
     pub fn label_plot(&self, svg: String) -> String {
-        let note = if svg.contains(MARK) {
-            self.footnote(Paint::PLAIN)
-        } else {
-            self.warning(Paint::PLAIN)
-        };
-        note.and_then(|note| super::plots::with_caption(&svg, &note)).unwrap_or(svg)
+        // A plot that marks the names needs a footnote, and any other a warning.
+        let prefix = if svg.contains(MARK) { MARK } else { "warning:" };
+        let caption = self.note().map(|note| format!("{prefix} {note}"));
+        caption.and_then(|caption| super::plots::with_caption(&svg, &caption)).unwrap_or(svg)
     }
+}
+
+/// Labels the CI results of one design, if its notes say that it is hypothetical.
+pub fn label_results(mut results: Vec<TestResult>, notes: &Notes) -> Vec<TestResult> {
+    if notes.of_kind(NoteKind::Hypothetical).next().is_some() {
+        results.iter_mut().for_each(label_result);
+    }
+    results
 }
 
 /// JUnit shows only the name of a passed test, and SARIF only the message.

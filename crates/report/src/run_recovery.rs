@@ -2,9 +2,10 @@
 
 use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel, Seconds};
 use hadr_runner::Record;
+use hadr_text::paragraph;
 use serde::Serialize;
 
-use super::compare::figures::{figure, paragraph, redone_writes, sum, time};
+use super::compare::figures::{figure, redone_writes, sum, time};
 
 /// `recovery` in run.json.
 #[derive(Serialize)]

@@ -460,8 +460,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         false => None,
     };
     let notes = Notes::of_scenario(&target.read(&[])?, &target.registry);
-    let results =
-        Results { target: &target, searched, findings, stored, inconclusive, hypothetical, notes };
+    let results = Results { target: &target, searched, findings, stored, inconclusive, notes };
     results.print(&args.output);
     let saved = args.save_unminimised(&target, &results.searched.report);
     let accepted = args.accept_findings(&results.findings, results.searched.report.runs);

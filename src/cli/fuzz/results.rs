@@ -9,7 +9,7 @@ use hadr_report::ci::TestResult;
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;
 use hadr_report::fuzz::causes;
-use hadr_report::hypothetical::Hypothetical;
+use hadr_report::hypothetical::label_results;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_scenario::Scenario;
 use hadr_systems::notes::Notes;
@@ -34,7 +34,6 @@ pub(super) struct Results<'a> {
     /// The saved form of each finding.
     pub(super) stored: Vec<Stored>,
     pub(super) inconclusive: Option<&'static str>,
-    pub(super) hypothetical: Hypothetical,
     pub(super) notes: Notes,
 }
 
@@ -148,7 +147,7 @@ impl Results<'_> {
                 }
                 results.push(result);
             }
-            args.ci.report(&self.hypothetical.label_results([results, accepted].concat()))?;
+            args.ci.report(&label_results([results, accepted].concat(), &self.notes))?;
             return saved.and(Err(Failure::Status(1)));
         }
         args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
@@ -164,7 +163,7 @@ impl Results<'_> {
         let ci_result =
             TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
         let results = [vec![TestResult { reproduce, fingerprint, ..ci_result }], accepted];
-        args.ci.report(&self.hypothetical.label_results(results.concat()))?;
+        args.ci.report(&label_results(results.concat(), &self.notes))?;
         inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
     }
 }

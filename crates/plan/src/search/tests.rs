@@ -1,5 +1,6 @@
 //! Checks the search against an enumeration, on generated estates with made-up server prices.
 
+use hadr_campaign::internal::whole;
 use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::assumptions::price_list::PriceList;
@@ -8,7 +9,7 @@ use proptest::sample::select;
 
 use super::*;
 use crate::Disaster;
-use crate::arithmetic::{first_copy_time, whole};
+use crate::arithmetic::first_copy_time;
 use crate::conflicts::relax;
 use crate::constraints::{Constraint, Miss};
 use crate::cost::Fleet;

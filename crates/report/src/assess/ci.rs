@@ -3,14 +3,13 @@
 use hadr_assess::ClusterAssessment;
 use hadr_check::{CheckReport, Severity};
 use hadr_import::fingerprint;
-use hadr_systems::notes::NoteKind;
 use serde_json::Value;
 
 use super::{dr, wording};
 use crate::check;
 use crate::ci::{TestResult, sarif};
 use crate::compare::figures::targets;
-use crate::hypothetical::label_result;
+use crate::hypothetical::label_results;
 
 /// Returns a result for each risk and failure, and a SARIF log that also has the notes. `risks`
 /// are located in files on disk, and `file` stands for the whole cluster.
@@ -53,9 +52,7 @@ pub fn results(
     if let Some(study) = &assessment.dr {
         results.push(result("DR designs", study.passes(), dr::conclusion(study)));
     }
-    if assessment.notes.of_kind(NoteKind::Hypothetical).next().is_some() {
-        results.iter_mut().for_each(label_result);
-    }
+    let mut results = label_results(results, &assessment.notes);
     let (mut log, measured) = (check::json::sarif(risks), sarif(&results));
     for path in ["/runs/0/tool/driver/rules", "/runs/0/results"] {
         if let (Some(Value::Array(all)), Some(Value::Array(more))) =

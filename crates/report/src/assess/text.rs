@@ -7,11 +7,12 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::recovery::FigureKind;
 use hadr_check::Severity;
+use hadr_text::{WIDTH, clipped, paragraph};
 
 use super::wording::{self, counted};
 use super::{dr, leftovers, placement};
 use crate::check::text::label;
-use crate::compare::figures::{WIDTH, figure, level, paragraph};
+use crate::compare::figures::{figure, level};
 use crate::format::columns::table;
 use crate::format::paint::{Ink, Paint};
 use crate::notes::{self, NoteStyle};
@@ -76,14 +77,6 @@ pub fn screen(
     screen.dr();
     screen.footer(out, details);
     screen.lines.join("\n")
-}
-
-fn clipped(text: &str, width: usize) -> String {
-    let text = text.replace(char::is_control, " ");
-    match width < text.chars().count() {
-        true => text.chars().take(width - 1).chain(['…']).collect(),
-        false => text,
-    }
 }
 
 fn change(before: String, after: Option<String>) -> String {

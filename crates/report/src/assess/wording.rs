@@ -14,6 +14,7 @@ use hadr_text::plural;
 use crate::check::coverage;
 use crate::compare::figures::{figure, targets, time};
 use crate::evidence::Evidence;
+use crate::format::group_by;
 use crate::service_level::share_text;
 
 pub(super) const REPAIR_NOTE: &str =
@@ -173,17 +174,12 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
 
 /// The single points of failure, one sentence for those that stop the same services.
 pub(super) fn single_points(impacts: &[Impact], names_max: usize) -> Vec<String> {
-    let mut groups: Vec<(&[String], Vec<String>)> = Vec::new();
-    for impact in impacts.iter().filter(|impact| impact.is_single_point()) {
-        let name = format!("{} {}", impact.kind.name(), impact.name);
-        match groups.iter_mut().find(|(services, _)| **services == impact.services) {
-            Some((_, names)) => names.push(name),
-            None => groups.push((&impact.services, vec![name])),
-        }
-    }
-    let sentences = groups.iter().map(|(services, names)| {
+    let points = impacts.iter().filter(|impact| impact.is_single_point());
+    let sentences = group_by(points, |impact| &impact.services).into_iter().map(|group| {
+        let names =
+            Vec::from_iter(group.iter().map(|it| format!("{} {}", it.kind.name(), it.name)));
         let verb = if names.len() == 1 { "can stop" } else { "can each stop" };
-        format!("{} {verb} {}", some(names, names_max), services.join(", "))
+        format!("{} {verb} {}", some(&names, names_max), group[0].services.join(", "))
     });
     sentences.collect()
 }

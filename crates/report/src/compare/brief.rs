@@ -4,11 +4,11 @@ use hadr_campaign::assessment::{Assessment, ClassFigures, DesignAssessment};
 use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::Summary;
-use hadr_text::wrap_name;
+use hadr_text::{WIDTH, paragraph, wrap_name};
 
 use super::conclusion::{headline, reasons, section};
 use super::decision::grouped;
-use super::figures::{WIDTH, figure, ms, paragraph, redone_writes, sum, time};
+use super::figures::{figure, ms, redone_writes, sum, time};
 use super::text::write_line;
 use crate::format::paint::{Ink, Paint};
 use crate::run::text::TextOptions;

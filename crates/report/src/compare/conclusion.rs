@@ -7,9 +7,10 @@ use hadr_campaign::assessment::{
 };
 use hadr_campaign::internal::{Grade, is_repair};
 use hadr_campaign::recovery::Figure;
+use hadr_text::paragraph;
 
 use super::decision::grouped;
-use super::figures::{self, figure, grouped_by_text, paragraph};
+use super::figures::{self, figure, grouped_by_text};
 use super::{answer, impact};
 use crate::format::paint::{Ink, Paint};
 use crate::run::text::TextOptions;

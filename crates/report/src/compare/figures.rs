@@ -3,7 +3,8 @@
 use hadr_campaign::assessment::{DesignVerdict, Miss, TargetVerdict, Targets};
 use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
 use hadr_measure::service_level::ServiceLevel;
-pub(crate) use hadr_text::{WIDTH, paragraph};
+
+use crate::format::group_by;
 
 /// A result, rounded.
 pub(crate) fn time(Seconds(duration): Seconds) -> String {
@@ -83,14 +84,10 @@ pub(crate) fn level(targets: &Targets) -> String {
 
 /// Joins labelled texts, and lists the labels of equal texts together: `site, region: text`.
 pub(super) fn grouped_by_text<'a>(items: impl Iterator<Item = (&'a str, String)>) -> String {
-    let mut groups: Vec<(Vec<&str>, String)> = Vec::new();
-    for (label, text) in items {
-        match groups.iter_mut().find(|(_, known)| *known == text) {
-            Some((labels, _)) => labels.push(label),
-            None => groups.push((vec![label], text)),
-        }
-    }
-    let groups = groups.iter().map(|(labels, text)| format!("{}: {text}", labels.join(", ")));
+    let groups = group_by(items, |(_, text)| text.clone()).into_iter().map(|group| {
+        let labels = Vec::from_iter(group.iter().map(|(label, _)| *label));
+        format!("{}: {}", labels.join(", "), group[0].1)
+    });
     Vec::from_iter(groups).join("; ")
 }
 

@@ -1,10 +1,11 @@
 //! Lists what the headline RTO leaves out: degradation, partial outages and further interruptions.
 
 use hadr_campaign::assessment::{Assessment, Impact, ServiceFigures};
+use hadr_text::paragraph;
 
 use super::answer::named_design;
 use super::conclusion::section;
-use super::figures::{figure, paragraph, time};
+use super::figures::{figure, time};
 use super::overview::Problem;
 use crate::format::paint::Ink;
 use crate::run::text::TextOptions;

@@ -2,10 +2,10 @@
 
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::summary::Summary;
-use hadr_text::wrap_name;
+use hadr_text::{paragraph, wrap_name};
 
 use super::annotate;
-use super::figures::{level, paragraph};
+use super::figures::level;
 use super::overview::{CellResult, cell_result, problems};
 use super::planes::{PlaneRow, rows};
 use super::text::{run_range, write_line};

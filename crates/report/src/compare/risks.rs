@@ -1,32 +1,26 @@
 //! Lists the critical static check findings of the compared designs, with their source locations.
 
 use hadr_campaign::layout::Layout;
-use hadr_check::{CheckReport, Finding, Severity};
+use hadr_check::{CheckReport, Severity};
 
+use crate::format::group_by;
 use crate::format::paint::{Ink, Paint};
 
 /// Returns an empty string if there are no critical findings.
 pub(crate) fn critical_risks(designs: &[(Layout, CheckReport)], paint: Paint) -> String {
-    let mut found: Vec<(&Finding, Vec<&str>)> = Vec::new();
-    for (layout, checked) in designs {
-        let critical =
-            checked.findings.iter().filter(|finding| finding.rule.severity == Severity::Lethal);
-        for finding in critical {
-            let same = |(other, _): &&mut (&Finding, _)| {
-                other.rule == finding.rule && other.wrote == finding.wrote
-            };
-            match found.iter_mut().find(same) {
-                Some((_, names)) if names.last() == Some(&&*layout.name) => {}
-                Some((_, names)) => names.push(&layout.name),
-                None => found.push((finding, vec![&layout.name])),
-            }
-        }
-    }
+    let findings = designs.iter().flat_map(|(layout, checked)| {
+        checked.findings.iter().map(|finding| (finding, layout.name.as_str()))
+    });
+    let critical = findings.filter(|(finding, _)| finding.rule.severity == Severity::Lethal);
+    let found = group_by(critical, |&(finding, _)| (&finding.rule, &finding.wrote));
     if found.is_empty() {
         return String::new();
     }
     let mut page = "\nCritical configuration risks (from static checks)\n".to_string();
-    for (finding, names) in found {
+    for group in found {
+        let (finding, _) = group[0];
+        let mut names = Vec::from_iter(group.iter().map(|(_, name)| *name));
+        names.dedup();
         let affected =
             if names.len() == designs.len() { "all designs".into() } else { names.join(", ") };
         let title = paint.with(Ink::Bad, finding.rule.title);

@@ -5,7 +5,7 @@ use hadr_campaign::layout::Layout;
 use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
-use hadr_text::{plural, rounded, wrap_name};
+use hadr_text::{plural, rounded, width, wrap_name};
 
 use super::annual::years;
 use super::decision::decision;
@@ -172,10 +172,6 @@ pub fn run_range(fewest: u64, most: u64) -> String {
         _ if fewest < most => format!("{fewest} to {most} runs"),
         _ => format!("{most} runs"),
     }
-}
-
-fn width(text: &str) -> usize {
-    text.chars().count()
 }
 
 /// The width at which column headings wrap at their hyphens.

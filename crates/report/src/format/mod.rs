@@ -1,4 +1,4 @@
-//! Formatting that all reports share: numbers, columns, colours, labels, CSV and Markdown.
+//! Formatting that all reports share: numbers, groups, columns, colours, labels, CSV and Markdown.
 
 pub mod columns;
 pub(crate) mod csv_table;
@@ -6,3 +6,18 @@ pub mod decimal;
 pub(crate) mod labels;
 pub(crate) mod markdown;
 pub mod paint;
+
+/// Groups items by a key, in order of first appearance.
+pub(crate) fn group_by<Item, Key: PartialEq>(
+    items: impl IntoIterator<Item = Item>,
+    key: impl Fn(&Item) -> Key,
+) -> Vec<Vec<Item>> {
+    let mut groups: Vec<Vec<Item>> = Vec::new();
+    for item in items {
+        match groups.iter_mut().find(|group| key(&group[0]) == key(&item)) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
+        }
+    }
+    groups
+}

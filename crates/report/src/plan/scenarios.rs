@@ -2,10 +2,11 @@
 
 use hadr_plan::outcome::{ApplicationPlan, PhaseKind, Plan};
 use hadr_scenario::serialize::text;
+use hadr_text::paragraph;
 
 use super::{Report, scenario_path, wording::PLAIN};
 use crate::command_line::{program, quoted};
-use crate::compare::figures::{paragraph, time};
+use crate::compare::figures::time;
 
 /// The command that repeats the application's confirmation, from the output folder.
 pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan) -> Vec<String> {

@@ -6,12 +6,14 @@ use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::internal::Basis;
 use hadr_campaign::recovery::{FailureClass, FigureKind};
 use hadr_plan::outcome::{ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status};
+use hadr_text::{clipped, paragraph};
 
 use super::wording::{PLAIN, number};
 use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
 use crate::compare::decision::grouped;
-use crate::compare::figures::{exact, figure, paragraph, time};
+use crate::compare::figures::{exact, figure, time};
 use crate::format::columns::table;
+use crate::format::group_by;
 use crate::format::paint::{Ink, Paint};
 use crate::notes::{self, NoteStyle};
 use crate::run::text::TextOptions;
@@ -59,13 +61,6 @@ pub fn screen(
     )
 }
 
-fn label(name: &str) -> String {
-    match name.chars().count() <= NAME_CHARS_MAX {
-        true => name.to_owned(),
-        false => name.chars().take(NAME_CHARS_MAX - 1).chain(['…']).collect(),
-    }
-}
-
 /// The percentages that are simulated, computed and assumed.
 fn basis(measured: &Measured) -> String {
     let parts = [Basis::Simulated, Basis::Computed, Basis::Assumed]
@@ -90,20 +85,18 @@ pub(super) fn worst_by_targets(
     let targets = |result: &DisasterResult| {
         (result.rto.target_s, result.rpo.target_s, result.class == FailureClass::Logical)
     };
-    let mut groups: Vec<(_, Vec<FailureClass>, [&Measured; 2])> = Vec::new();
-    for result in
-        application.results.iter().filter(|it| it.rto.target_s.or(it.rpo.target_s).is_some())
-    {
-        let own = [&result.rto, &result.rpo];
-        match groups.iter_mut().find(|group| group.0 == targets(result)) {
-            None => groups.push((targets(result), vec![result.class], own)),
-            Some((_, classes, worst)) => {
-                classes.extend((!classes.contains(&result.class)).then_some(result.class));
-                *worst = [0, 1].map(|at| std::cmp::max_by_key(worst[at], own[at], |it| it.figure));
-            }
+    let has_target = |it: &&DisasterResult| it.rto.target_s.or(it.rpo.target_s).is_some();
+    let groups = group_by(application.results.iter().filter(has_target), |it| targets(it));
+    Vec::from_iter(groups.into_iter().map(|group| {
+        let mut classes = Vec::new();
+        let mut worst = [&group[0].rto, &group[0].rpo];
+        for result in group {
+            let own = [&result.rto, &result.rpo];
+            classes.extend((!classes.contains(&result.class)).then_some(result.class));
+            worst = [0, 1].map(|at| std::cmp::max_by_key(worst[at], own[at], |it| it.figure));
         }
-    }
-    groups.into_iter().map(|(_, classes, worst)| (classes, worst)).collect()
+        (classes, worst)
+    }))
 }
 
 impl Screen<'_> {
@@ -201,9 +194,9 @@ impl Screen<'_> {
 
     fn build(&mut self, plan: &Plan) {
         let shown = plan.applications.iter().take(APPLICATIONS_MAX);
-        let mut rows = Vec::from_iter(
-            shown.map(|it| (label(&it.name), it.annual_cost, PLAIN.build(it).join("; "))),
-        );
+        let mut rows = Vec::from_iter(shown.map(|it| {
+            (clipped(&it.name, NAME_CHARS_MAX), it.annual_cost, PLAIN.build(it).join("; "))
+        }));
         if let rest @ [_, ..] = &plan.applications[rows.len()..] {
             let cost = rest.iter().map(|it| it.annual_cost).sum();
             rows.push((format!("{} more", rest.len()), cost, "see the report".to_owned()));
@@ -240,7 +233,7 @@ impl Screen<'_> {
         let header = ["", "failures", "RTO", "target", "basis*", "RPO", "target", "basis*"];
         let (mut rows, mut latencies) = (vec![Vec::from(header.map(String::from))], Vec::new());
         for application in plan.applications.iter().take(APPLICATIONS_MAX) {
-            let mut name = label(&application.name);
+            let mut name = clipped(&application.name, NAME_CHARS_MAX);
             for (classes, worst) in worst_by_targets(application) {
                 let mut row = vec![std::mem::take(&mut name), PLAIN.classes(&classes)];
                 row.extend(worst.iter().flat_map(|it| {

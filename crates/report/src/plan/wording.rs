@@ -14,6 +14,7 @@ use serde::Serialize;
 use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, time};
 use crate::compare::page::Language;
+use crate::format::group_by;
 use crate::format::labels::display_label;
 use crate::frame::texts::{self, variant_name};
 
@@ -50,21 +51,6 @@ pub(super) fn risk_subjects(risk: &Risk) -> &[String] {
 /// With at most three decimals.
 pub(super) fn number(value: f64) -> String {
     format!("{value:.3}").trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-/// Groups items by a key, in order of first appearance.
-fn group_by<Item, Key: PartialEq>(
-    items: impl IntoIterator<Item = Item>,
-    key: impl Fn(&Item) -> Key,
-) -> Vec<Vec<Item>> {
-    let mut groups: Vec<Vec<Item>> = Vec::new();
-    for item in items {
-        match groups.iter_mut().find(|group| key(&group[0]) == key(&item)) {
-            Some(group) => group.push(item),
-            None => groups.push(vec![item]),
-        }
-    }
-    groups
 }
 
 impl Wording {

@@ -12,14 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
 use hadr_campaign::summary::Summary;
 use hadr_runner::{Record, objectives};
-use hadr_text::plural;
+use hadr_text::{plural, width};
 
 use super::compare::table::{Entry, tables};
 use super::format::paint::{Ink, Paint};
-
-fn width(text: &str) -> usize {
-    text.chars().count()
-}
 
 /// Renders one table per service, with a row per sweep point.
 pub fn table(summary: &Summary, parameters: &[&str], paint: Paint) -> String {
