@@ -5,7 +5,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use hadr_report::ci::{TestResult, annotations, junit, sarif, summary};
+use hadr_report::ci::{TestResult, annotations, file_result, junit, sarif, summary};
 use hadr_report::pretty;
 
 use super::outputs::Outputs;
@@ -33,17 +33,7 @@ pub(super) fn aborted(failure: &Failure, file: &str, reproduce: String) -> TestR
         Failure::BadInput(message) => message.lines().next().unwrap_or_default(),
         Failure::Bug(_) | Failure::Status(_) => "a run panicked",
     };
-    let (name, file) = (file.to_string(), file.to_string());
-    let property = Some(COMPLETION_PROPERTY.to_string());
-    TestResult {
-        name,
-        file,
-        line: 1,
-        property,
-        claim: claim.to_string(),
-        reproduce,
-        ..TestResult::default()
-    }
+    TestResult { reproduce, ..file_result(file, file, Some(COMPLETION_PROPERTY), claim) }
 }
 
 impl CiArgs {

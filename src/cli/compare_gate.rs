@@ -5,13 +5,11 @@ use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::regression::Judgement;
 use hadr_campaign::summary::Summary;
 use hadr_core::engine::digest::hash;
-use hadr_report::ci::TestResult;
-use hadr_report::compare::{answer, figures};
-use hadr_report::evidence::Evidence;
+use hadr_report::ci::{TestResult, file_result};
+use hadr_report::compare::ci;
 use hadr_report::hypothetical::label_result;
 use hadr_report::run::json::hex;
 use hadr_scenario::Vocabulary;
-use hadr_systems::notes::HYPOTHETICAL_NOTE;
 
 use super::campaign::was_interrupted;
 use super::common::print_stderr;
@@ -35,35 +33,28 @@ pub(super) fn report(
         .with_targets(assessment);
     let comparisons = &gate.judgements;
     let mut all = objectives(summary, designs);
-    all.extend(targets(assessment, &designs[0].file));
+    all.extend(ci::targets(assessment, &designs[0].file));
     for entry in all.iter().filter(|entry| args.output.style.quiet && entry.property.is_some()) {
         print_stderr(&format!("{}: {}", entry.name, entry.claim));
     }
     let mut unevaluated = unevaluated(&gate, designs);
+    let baseline = args.baseline.as_deref().unwrap_or_default();
     if gate.is_baseline_unmatched {
-        unevaluated.push(TestResult {
-            name: BASELINE.to_string(),
-            file: args.baseline.clone().unwrap_or_default(),
-            line: 1,
-            property: Some(TestResult::INCONCLUSIVE.to_string()),
-            claim: "inconclusive: the baseline has no measurement in common with another design"
-                .into(),
-            ..TestResult::default()
-        });
+        let claim = "inconclusive: the baseline has no measurement in common with another design";
+        unevaluated.push(file_result(BASELINE, baseline, Some(TestResult::INCONCLUSIVE), claim));
     }
     unevaluated.iter().for_each(|entry| print_stderr(&format!("{}: {}", entry.name, entry.claim)));
     all.extend_from_slice(&unevaluated);
-    let baseline = args.baseline.as_deref().unwrap_or_default();
     all.splice(
         ..0,
         comparisons.iter().map(|entry| baseline_result(baseline, entry, designs, vocabulary)),
     );
     for result in &mut all {
-        (result.reproduce, result.fingerprint) =
-            (args.reproduce(), hex(hash(result.name.as_bytes())));
+        result.reproduce = args.reproduce();
+        result.fingerprint = hex(hash(result.name.as_bytes()));
         if result.property.is_none() && was_interrupted() {
-            (result.property, result.claim) =
-                (Some(TestResult::INCONCLUSIVE.into()), STOPPED.into());
+            result.property = Some(TestResult::INCONCLUSIVE.into());
+            result.claim = STOPPED.into();
         }
     }
     for design in assessment.designs.iter().filter(|design| design.hypothetical) {
@@ -101,101 +92,15 @@ fn baseline_result(
     let design = designs.iter().find(|design| design.scenario.name == comparison.architecture);
     let (file, line) =
         locations::of_change(design.map_or("", |design| &design.file), baseline, vocabulary);
-    let criterion = comparison.criterion.name();
-    TestResult {
-        name: format!(
-            "{} under {}: {criterion} of {}",
-            comparison.architecture, comparison.disaster, comparison.of
-        ),
-        file,
-        line,
-        property: match comparison.worse {
-            Some(worse) => worse.then(|| format!("baseline/{criterion}")),
-            None => Some(TestResult::INCONCLUSIVE.to_string()),
-        },
-        claim: comparison.claim.clone(),
-        ..TestResult::default()
-    }
-}
-
-/// With `--rto` or `--rpo`, one result for each failure class and one for all of them.
-fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
-    if !assessment.targets.are_set() {
-        return Vec::new();
-    }
-    let goal = figures::targets(&assessment.targets);
-    let result = |scope: &str, is_met: Option<bool>, claim| TestResult {
-        name: format!("targets: {scope}"),
-        file: file.to_owned(),
-        line: 1,
-        property: match is_met {
-            Some(is_met) => (!is_met).then(|| "target".to_owned()),
-            None => Some(TestResult::INCONCLUSIVE.to_owned()),
-        },
-        claim,
-        ..TestResult::default()
-    };
-    const ALL: &str = "all failure classes";
-    let Some(answer) = &assessment.recommendation else {
-        return vec![result(ALL, None, "inconclusive: no fault was injected".to_owned())];
-    };
-    let picks = answer.by_class.iter().map(|pick| (Some(pick.class), &pick.design, pick.firm));
-    let results =
-        picks.chain([(None, &answer.design, answer.firm)]).map(|(class, pick, is_firm)| {
-            let misses = answer.designs.iter().map(|design| {
-                let mut parts = vec![match class {
-                    Some(_) => figures::misses(design.misses_in(class)),
-                    None => figures::shortfalls(design),
-                }];
-                parts.extend(design.misses_in(class).find_map(|miss| miss.unknown_because.clone()));
-                parts.extend(design.hypothetical.then(|| HYPOTHETICAL_NOTE.to_owned()));
-                parts.retain(|text| !text.is_empty());
-                let text =
-                    if parts.is_empty() { "too few runs".to_owned() } else { parts.join("; ") };
-                format!("{} ({text})", design.architecture)
-            });
-            let misses = Vec::from_iter(misses).join(", ");
-
-            let is_met = answer.is_met(class);
-            let evidence = Evidence::of_answer(true, is_firm).word();
-            let mut claim = match (pick, is_met) {
-                (Some(design), _) => {
-                    format!("{design} is the cheapest design that meets {goal} ({evidence})")
-                }
-                (None, Some(true)) => format!("{goal} met by a {HYPOTHETICAL_NOTE}"),
-                (None, Some(false)) => format!("no design meets {goal}: {misses}"),
-                (None, None) => {
-                    format!("inconclusive: no design was shown to meet {goal}: {misses}")
-                }
-            };
-            if class.is_none() {
-                let rest = answer::sentences(assessment, answer).into_iter().skip(1);
-                let rest = rest.chain(answer::divergence(assessment, answer));
-                claim.push('.');
-                claim.extend(rest.map(|sentence| format!(" {sentence}")));
-            }
-            result(class.map_or(ALL, |class| class.name()), is_met, claim)
-        });
-    results.collect()
+    TestResult { line, ..ci::baseline(comparison, &file) }
 }
 
 /// One result for each cell that has objectives.
 fn objectives(summary: &Summary, designs: &[LoadedDesign]) -> Vec<TestResult> {
     let results = summary.cells.iter().filter_map(|cell| {
         let design = designs.iter().find(|design| design.scenario.name == cell.architecture)?;
-        let missed = cell.missed.iter().map(|missed| missed.claim.clone());
-        let open: Vec<_> = missed.chain(cell.undecided.iter().map(ToString::to_string)).collect();
-        let property = cell.missed.first().map(|missed| missed.property);
-        let property = property.or((!open.is_empty()).then_some(TestResult::INCONCLUSIVE));
         let is_evaluated = !design.scenario.objectives.is_empty() && cell.not_applicable.is_none();
-        is_evaluated.then(|| TestResult {
-            name: format!("{} under {}: objectives", cell.architecture, cell.disaster),
-            file: design.file.clone(),
-            line: 1,
-            property: property.map(str::to_string),
-            claim: if open.is_empty() { "all objectives met".to_string() } else { open.join("; ") },
-            ..TestResult::default()
-        })
+        is_evaluated.then(|| ci::objectives(cell, &design.file))
     });
     results.collect()
 }
@@ -204,13 +109,10 @@ fn objectives(summary: &Summary, designs: &[LoadedDesign]) -> Vec<TestResult> {
 fn unevaluated(gate: &Gate, designs: &[LoadedDesign]) -> Vec<TestResult> {
     let is_unevaluated =
         |design: &&LoadedDesign| gate.unevaluated_designs.contains(&design.scenario.name);
-    let results = designs.iter().filter(is_unevaluated).map(|design| TestResult {
-        name: format!("{}: objectives", design.scenario.name),
-        file: design.file.clone(),
-        line: 1,
-        property: Some(TestResult::INCONCLUSIVE.to_string()),
-        claim: "inconclusive: none of the disasters applies to this design".to_string(),
-        ..TestResult::default()
+    let results = designs.iter().filter(is_unevaluated).map(|design| {
+        let name = format!("{}: objectives", design.scenario.name);
+        let claim = "inconclusive: none of the disasters applies to this design";
+        file_result(&name, &design.file, Some(TestResult::INCONCLUSIVE), claim)
     });
     results.collect()
 }

@@ -10,7 +10,7 @@ use hadr_campaign::expect::unmet_expectations;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_faults::{Fault, Kind, Trigger};
-use hadr_report::ci::TestResult;
+use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::hypothetical::label_result;
 use hadr_report::run::json::hex;
@@ -225,15 +225,9 @@ fn replay_case(
         [only] => only.clone(),
         [first, more @ ..] => format!("{first}; and {} more", more.len()),
     };
-    Ok(TestResult {
-        name: scenario.name.clone(),
-        file: file.to_string(),
-        line: 1,
-        property: (!mismatches.is_empty()).then(|| "expect".to_string()),
-        claim,
-        reproduce: replay_command(Path::new(file)),
-        ..TestResult::default()
-    })
+    let property = (!mismatches.is_empty()).then_some("expect");
+    let reproduce = replay_command(Path::new(file));
+    Ok(TestResult { reproduce, ..file_result(&scenario.name, file, property, &claim) })
 }
 
 /// Replays a finding. The result names a property if the outcome is unexpected.

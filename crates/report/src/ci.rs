@@ -42,6 +42,23 @@ impl TestResult {
     }
 }
 
+/// A result for a whole file, without a command or a fingerprint.
+pub fn file_result(name: &str, file: &str, property: Option<&str>, claim: &str) -> TestResult {
+    TestResult {
+        name: name.to_owned(),
+        file: file.to_owned(),
+        line: 1,
+        property: property.map(str::to_owned),
+        claim: claim.to_owned(),
+        ..TestResult::default()
+    }
+}
+
+/// The `property` of a check of `name` that passed, failed or is undecided.
+pub(crate) fn failed_property(name: &str, is_met: Option<bool>) -> Option<&str> {
+    is_met.map_or(Some(TestResult::INCONCLUSIVE), |is_met| (!is_met).then_some(name))
+}
+
 /// GitHub shows ten annotations per step. Five leaves room for other tools.
 const ANNOTATIONS_MAX: usize = 5;
 

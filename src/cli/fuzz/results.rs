@@ -5,7 +5,7 @@ use hadr_campaign::fuzz::{FailingRun, FuzzReport};
 use hadr_campaign::internal::Accepted;
 use hadr_core::engine::digest::hash;
 use hadr_faults::Kind;
-use hadr_report::ci::TestResult;
+use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;
 use hadr_report::fuzz::causes;
@@ -153,17 +153,16 @@ impl Results<'_> {
         args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
         let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
         let claim = format!("{} in {} runs{but}", self.nothing_found(), searched.report.runs);
-        let (name, file) = (target.reproduce.clone(), args.scenario.clone());
-        let property = inconclusive.map(|_| TestResult::INCONCLUSIVE.to_string());
         if inconclusive.is_some() {
             print_stderr(&format!("inconclusive: {claim}"));
         }
-        let (reproduce, fingerprint) =
-            (name.clone(), hadr_report::run::json::hex(hash(file.as_bytes())));
-        let ci_result =
-            TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
-        let results = [vec![TestResult { reproduce, fingerprint, ..ci_result }], accepted];
-        args.ci.report(&label_results(results.concat(), &self.notes))?;
+        let property = inconclusive.map(|_| TestResult::INCONCLUSIVE);
+        let result = TestResult {
+            reproduce: target.reproduce.clone(),
+            fingerprint: hadr_report::run::json::hex(hash(args.scenario.as_bytes())),
+            ..file_result(&target.reproduce, &args.scenario, property, &claim)
+        };
+        args.ci.report(&label_results([vec![result], accepted].concat(), &self.notes))?;
         inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
     }
 }

@@ -7,7 +7,7 @@ use hadr_campaign::fuzz::FuzzReport;
 use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
-use hadr_report::ci::TestResult;
+use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::{flag_values, unquoted};
 use hadr_report::run::json::hex;
 use hadr_scenario::syntax::plain_text::printable;
@@ -32,14 +32,10 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
             break;
         }
     }
-    let result = |property: Option<&str>, claim| TestResult {
-        name: property.unwrap_or(&reproduce).to_string(),
-        file: file.clone(),
-        line: 1,
-        property: property.map(str::to_string),
-        claim,
+    let result = |property: Option<&str>, claim: String| TestResult {
         reproduce: reproduce.clone(),
         fingerprint: hex(hash(format!("{file} {property:?}").as_bytes())),
+        ..file_result(property.unwrap_or(&reproduce), &file, property, &claim)
     };
     let mut results = Vec::from_iter(total.violating.iter().map(|(property, runs)| {
         let runs = plural(*runs, "run");

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{dr, wording};
 use crate::check;
-use crate::ci::{TestResult, sarif};
+use crate::ci::{TestResult, failed_property, file_result, sarif};
 use crate::compare::figures::targets;
 use crate::hypothetical::label_results;
 
@@ -19,17 +19,9 @@ pub fn results(
     file: &str,
 ) -> (Vec<TestResult>, Value) {
     let result = |name: &str, is_met: Option<bool>, claim: String| TestResult {
-        name: name.to_string(),
-        file: file.to_string(),
-        line: 1,
-        property: match is_met {
-            Some(true) => None,
-            Some(false) => Some("objective/targets".to_string()),
-            None => Some(TestResult::INCONCLUSIVE.to_string()),
-        },
-        claim,
         reproduce: assessment.reproduce.clone(),
         fingerprint: fingerprint(name),
+        ..file_result(name, file, failed_property("objective/targets", is_met), &claim)
     };
     let goal = &assessment.targets;
     let failures = assessment.failures.iter().zip(&assessment.outcomes);

@@ -2,11 +2,12 @@
 
 mod annotate;
 pub(super) mod annual;
-pub mod answer;
+mod answer;
 mod brief;
+pub mod ci;
 pub(super) mod conclusion;
 pub(super) mod decision;
-pub mod figures;
+pub(crate) mod figures;
 mod impact;
 pub mod json;
 pub mod notes;
