@@ -34,7 +34,7 @@ impl Hypothetical {
         Hypothetical(found.map(|(name, _)| name.to_string()).collect())
     }
 
-    pub fn of_assessment(assessment: &Assessment) -> Hypothetical {
+    pub(crate) fn of_assessment(assessment: &Assessment) -> Hypothetical {
         let found = assessment.designs.iter().filter(|design| design.hypothetical);
         Hypothetical(found.map(|design| design.architecture.clone()).collect())
     }
@@ -44,7 +44,7 @@ impl Hypothetical {
         self.note().map(|_| self.0.contains(design))
     }
 
-    pub fn note(&self) -> Option<&'static str> {
+    pub(crate) fn note(&self) -> Option<&'static str> {
         (!self.0.is_empty()).then_some(HYPOTHETICAL_NOTE)
     }
 
@@ -57,7 +57,7 @@ impl Hypothetical {
         names.filter(|name| self.0.contains(*name)).for_each(|name| name.push_str(MARK));
     }
 
-    pub fn marked_summary(&self, summary: &Summary) -> Summary {
+    pub(crate) fn marked_summary(&self, summary: &Summary) -> Summary {
         let mut marked = summary.clone();
         self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
         self.mark(marked.years.iter_mut().map(|year| &mut year.architecture));
@@ -67,7 +67,7 @@ impl Hypothetical {
         marked
     }
 
-    pub fn marked_assessment(&self, assessment: &Assessment) -> Assessment {
+    pub(crate) fn marked_assessment(&self, assessment: &Assessment) -> Assessment {
         let mut marked = assessment.clone();
         self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
         self.mark(marked.designs.iter_mut().map(|design| &mut design.architecture));

@@ -18,7 +18,7 @@ pub(crate) use self::procedure::writes_data;
 pub use self::systems::{System, Systems};
 
 /// Sites up to this distance apart are in one region.
-pub const REGION_KM: u64 = 100;
+pub(crate) const REGION_KM: u64 = 100;
 /// One way: a round trip over 1,000 km takes 25 ms.
 const LATENCY_NS_PER_KM: u64 = 12_500;
 /// The equipment at both ends, however close two sites are.

@@ -11,7 +11,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::assumptions::price_list::PriceList;
 
 pub use self::format::other_format_error;
-pub use self::reader::{APPLICATIONS_MAX, EstateFile, Reference, SITES_MAX};
+pub use self::reader::{APPLICATIONS_MAX, EstateFile, Reference};
 pub use self::targets::{Measure, Target};
 pub(crate) use self::targets::{Targets, ladder};
 use crate::Protection;

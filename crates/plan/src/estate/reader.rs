@@ -20,7 +20,7 @@ use crate::Protection;
 use crate::arithmetic::FIRST_COPY;
 use crate::design::{Operators, REGION_KM, System, Systems};
 
-pub const SITES_MAX: usize = 6;
+const SITES_MAX: usize = 6;
 pub const APPLICATIONS_MAX: usize = 50;
 
 const WITNESS_KM: u64 = 500;

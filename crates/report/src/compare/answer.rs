@@ -24,7 +24,7 @@ pub(super) fn evidence(answer: &Answer) -> Evidence {
     Evidence::of_answer(answer.is_met(None).is_some(), is_certain)
 }
 
-pub fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<String> {
+pub(crate) fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<String> {
     let targets = &assessment.targets;
     let goal = match (figures::targets(targets), assessment.has_objectives) {
         (goal, _) if goal.is_empty() => "the objectives".to_owned(),
@@ -183,7 +183,7 @@ fn doubt(answer: &Answer, design: &DesignVerdict) -> String {
 }
 
 /// Warns if the design that the answer names accepts conflicting writes.
-pub fn divergence(assessment: &Assessment, answer: &Answer) -> Option<String> {
+pub(crate) fn divergence(assessment: &Assessment, answer: &Answer) -> Option<String> {
     let name = named_design(answer)?;
     let design = assessment.designs.iter().find(|design| design.architecture == *name)?;
     let risk =

@@ -60,7 +60,7 @@ pub(crate) fn redone_writes(delay: Seconds) -> String {
 }
 
 /// For example `RTO 30 min (site: 4 h) and RPO 5 min`.
-pub fn targets(targets: &Targets) -> String {
+pub(crate) fn targets(targets: &Targets) -> String {
     let both = [
         ("RTO", targets.rto_s, targets.rto_by_class),
         ("RPO", targets.rpo_s, targets.rpo_by_class),
@@ -111,7 +111,7 @@ fn miss(miss: &Miss) -> String {
 }
 
 /// Everything that keeps a design from an overall pass.
-pub fn shortfalls(design: &DesignVerdict) -> String {
+pub(crate) fn shortfalls(design: &DesignVerdict) -> String {
     let untested = design.untested_services.join(", ");
     let untested = (!untested.is_empty()).then(|| format!("not tested: {untested}"));
     let missed = (!design.misses.is_empty()).then(|| misses(design.misses.iter()));
@@ -119,7 +119,7 @@ pub fn shortfalls(design: &DesignVerdict) -> String {
 }
 
 /// What a design misses in each class.
-pub fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
+pub(crate) fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
     let misses = Vec::from_iter(misses);
     grouped_by_text(misses.chunk_by(|one, next| one.class == next.class).map(|class| {
         let mut texts = Vec::from_iter(class.iter().map(|one| miss(one)));

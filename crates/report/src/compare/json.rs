@@ -40,7 +40,7 @@ pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
 }
 
 /// Like [`document`], with the statistics at the service level.
-pub fn of_evaluation(evaluation: &Evaluation) -> Value {
+pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
     let mut document = document(&evaluation.summary, &evaluation.assessment);
     for (at, cell) in evaluation.service_summary.cells.iter().enumerate() {
         for service in &cell.services {

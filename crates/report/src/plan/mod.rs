@@ -20,7 +20,7 @@ use crate::versions::Versions;
 pub const JSON_FILE: &str = "plan.json";
 pub const PAGE_FILE: &str = "report.html";
 pub const RUNBOOK_FILE: &str = "runbook.md";
-pub const SCENARIO_FOLDER: &str = "scenarios";
+pub(crate) const SCENARIO_FOLDER: &str = "scenarios";
 
 pub fn scenario_path(stem: &str) -> String {
     format!("{SCENARIO_FOLDER}/{stem}.toml")
