@@ -1,6 +1,5 @@
 //! `hadr assess`: from a cluster's configuration files to one screen and one report.
 
-use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
@@ -14,11 +13,10 @@ use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
 
 use super::assess_dr::DrArgs;
-use super::cache::CacheArgs;
-use super::campaign::step_bar;
+use super::campaign::{BatchArgs, step_bar};
 use super::check::outer_file;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted};
+use super::common::{Format, OutputArgs, SetArgs, print, print_stderr};
 use super::compare_targets::{RecoveryTargetArgs, warn_about_full_recovery};
 use super::import::UpstreamArgs;
 use super::outputs::Outputs;
@@ -70,17 +68,8 @@ pub(super) struct AssessArgs {
           value_parser = value_parser!(u64).range(1..=1_000))]
     runs: u64,
 
-    /// Seed of the first run; further runs use the following seeds
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
-          value_parser = value_parser!(u64).range(..1 << 63))]
-    seed: u64,
-
     #[command(flatten)]
-    pub(super) cache: CacheArgs,
-
-    /// Number of threads [default: all cores]
-    #[arg(long, value_name = "N", help_heading = "Output")]
-    jobs: Option<NonZeroUsize>,
+    pub(super) batch: BatchArgs,
 
     /// Print every note, not only the three most important
     #[arg(long, help_heading = "Output")]
@@ -104,12 +93,14 @@ impl AssessArgs {
     }
 
     fn reproduce(&self, input: &ClusterInput) -> String {
-        let mut words = input.command("assess");
-        let mut add = |flag: &str, value: String| words.extend([flag.to_string(), value]);
-        self.set.sets.iter().for_each(|set| add("--set", set.clone()));
-        add("--runs", self.runs.to_string());
-        add("--seed", self.seed.to_string());
-        quoted(&[words, self.targets.targets().arguments(), self.dr.words()].concat())
+        input
+            .command("assess")
+            .options("--set", &self.set.sets)
+            .option("--runs", self.runs)
+            .option("--seed", self.batch.seed)
+            .args(self.targets.targets().arguments())
+            .args(self.dr.words())
+            .quoted()
     }
 }
 
@@ -134,10 +125,10 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
 
     let (bar, progress) = step_bar(args.output.style.quiet);
-    let silent = Evaluator::new(&registry, &args.cache.runs, args.jobs);
+    let silent = Evaluator::new(&registry, &args.batch.cache.runs, args.batch.jobs);
     let request = Request {
         targets: args.targets.targets(),
-        seeds: args.seed..args.seed + args.runs,
+        seeds: args.batch.seed..args.batch.seed + args.runs,
         dr: args.dr.inputs(),
         reproduce: reproduce.clone(),
     };

@@ -7,7 +7,7 @@ use hadr_campaign::fuzz::FuzzReport;
 use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
-use hadr_report::ci::TestResult;
+use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::{flag_values, unquoted};
 use hadr_report::run::json::hex;
 use hadr_scenario::syntax::plain_text::printable;
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::cli::common::{Format, print_stderr};
 use crate::cli::fuzz::FuzzArgs;
 use crate::cli::{Failure, Outcome};
-use crate::fuzz::design::{Design, DesignSpec};
+use crate::fuzz::target::{FuzzTarget, TargetSpec};
 
 pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcome {
     let reproduce = args.reproduce();
@@ -32,14 +32,10 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
             break;
         }
     }
-    let result = |property: Option<&str>, claim| TestResult {
-        name: property.unwrap_or(&reproduce).to_string(),
-        file: file.clone(),
-        line: 1,
-        property: property.map(str::to_string),
-        claim,
+    let result = |property: Option<&str>, claim: String| TestResult {
         reproduce: reproduce.clone(),
         fingerprint: hex(hash(format!("{file} {property:?}").as_bytes())),
+        ..file_result(property.unwrap_or(&reproduce), &file, property, &claim)
     };
     let mut results = Vec::from_iter(total.violating.iter().map(|(property, runs)| {
         let runs = plural(*runs, "run");
@@ -98,7 +94,8 @@ fn inconclusive_reason(
     registry: Registry,
 ) -> Option<&'static str> {
     let (file, sets, reproduce) = (&args.scenario, &args.set.sets, args.reproduce());
-    let spec = DesignSpec { file, sets, injected_bugs: &[], reproduce, folder: &args.out };
-    let reason = Design::open(spec, registry).and_then(|design| design.inconclusive_reason(total));
+    let spec = TargetSpec { file, sets, injected_bugs: &[], reproduce, folder: &args.out };
+    let reason =
+        FuzzTarget::open(spec, registry).and_then(|target| target.inconclusive_reason(total));
     reason.unwrap_or(Some("the scenario cannot be read to check its workload and horizon"))
 }

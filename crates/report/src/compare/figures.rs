@@ -3,7 +3,8 @@
 use hadr_campaign::assessment::{DesignVerdict, Miss, TargetVerdict, Targets};
 use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
 use hadr_measure::service_level::ServiceLevel;
-pub(crate) use hadr_text::{WIDTH, paragraph};
+
+use crate::format::group_by;
 
 /// A result, rounded.
 pub(crate) fn time(Seconds(duration): Seconds) -> String {
@@ -59,7 +60,7 @@ pub(crate) fn redone_writes(delay: Seconds) -> String {
 }
 
 /// For example `RTO 30 min (site: 4 h) and RPO 5 min`.
-pub fn targets(targets: &Targets) -> String {
+pub(crate) fn targets(targets: &Targets) -> String {
     let both = [
         ("RTO", targets.rto_s, targets.rto_by_class),
         ("RPO", targets.rpo_s, targets.rpo_by_class),
@@ -83,14 +84,10 @@ pub(crate) fn level(targets: &Targets) -> String {
 
 /// Joins labelled texts, and lists the labels of equal texts together: `site, region: text`.
 pub(super) fn grouped_by_text<'a>(items: impl Iterator<Item = (&'a str, String)>) -> String {
-    let mut groups: Vec<(Vec<&str>, String)> = Vec::new();
-    for (label, text) in items {
-        match groups.iter_mut().find(|(_, known)| *known == text) {
-            Some((labels, _)) => labels.push(label),
-            None => groups.push((vec![label], text)),
-        }
-    }
-    let groups = groups.iter().map(|(labels, text)| format!("{}: {text}", labels.join(", ")));
+    let groups = group_by(items, |(_, text)| text.clone()).into_iter().map(|group| {
+        let labels = Vec::from_iter(group.iter().map(|(label, _)| *label));
+        format!("{}: {}", labels.join(", "), group[0].1)
+    });
     Vec::from_iter(groups).join("; ")
 }
 
@@ -114,7 +111,7 @@ fn miss(miss: &Miss) -> String {
 }
 
 /// Everything that keeps a design from an overall pass.
-pub fn shortfalls(design: &DesignVerdict) -> String {
+pub(crate) fn shortfalls(design: &DesignVerdict) -> String {
     let untested = design.untested_services.join(", ");
     let untested = (!untested.is_empty()).then(|| format!("not tested: {untested}"));
     let missed = (!design.misses.is_empty()).then(|| misses(design.misses.iter()));
@@ -122,7 +119,7 @@ pub fn shortfalls(design: &DesignVerdict) -> String {
 }
 
 /// What a design misses in each class.
-pub fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
+pub(crate) fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
     let misses = Vec::from_iter(misses);
     grouped_by_text(misses.chunk_by(|one, next| one.class == next.class).map(|class| {
         let mut texts = Vec::from_iter(class.iter().map(|one| miss(one)));
