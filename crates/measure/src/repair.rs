@@ -32,6 +32,8 @@ pub struct Repairs {
     pub lost_with_site: BTreeMap<(String, String), (u64, u64)>,
     /// The stores of which some data exists only on a host or rack that never returns.
     pub stranded: BTreeSet<String>,
+    /// The stores whose primary is on such a host or rack, and had waited for no replica.
+    pub lagging: BTreeSet<String>,
     /// By service: its loss after commands that can give up data, if that replaces the run's own.
     pub forced_losses: BTreeMap<String, Loss>,
     /// By service: its loss as read back after a repair, if the outage blocked the run's own audit.

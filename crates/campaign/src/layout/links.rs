@@ -47,9 +47,12 @@ pub fn replication_links(scenario: &Scenario) -> Vec<ReplicationLink> {
 
 /// The links that the design's processes keep up, which excludes its backups.
 pub(crate) fn cluster_links(scenario: &Scenario) -> Vec<ReplicationLink> {
-    let mut links = Links { scenario, found: Vec::new() };
-    by_rank(rows(|facts| facts.links)).for_each(|add| add(&mut links));
-    links.found
+    Links::of(scenario).found
+}
+
+/// The names of the primaries that have replicas, but wait for none of them.
+pub(crate) fn asynchronous_primaries(scenario: &Scenario) -> Vec<String> {
+    Links::of(scenario).asynchronous_primaries
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,6 +67,7 @@ pub enum Mode {
 pub struct Links<'a> {
     pub scenario: &'a Scenario,
     found: Vec<ReplicationLink>,
+    asynchronous_primaries: Vec<String>,
 }
 
 pub fn group(process: &ProcessSpec) -> &str {
@@ -71,6 +75,16 @@ pub fn group(process: &ProcessSpec) -> &str {
 }
 
 impl<'a> Links<'a> {
+    fn of(scenario: &'a Scenario) -> Links<'a> {
+        let mut links = Links { scenario, found: Vec::new(), asynchronous_primaries: Vec::new() };
+        by_rank(rows(|facts| facts.links)).for_each(|add| add(&mut links));
+        links
+    }
+
+    pub fn add_asynchronous_primary(&mut self, primary: &ProcessSpec) {
+        self.asynchronous_primaries.push(primary.name.clone());
+    }
+
     pub fn of_role(&self, role: &'static str) -> impl Iterator<Item = &'a ProcessSpec> + use<'a> {
         self.scenario.topology.processes.iter().filter(move |process| process.role == role)
     }

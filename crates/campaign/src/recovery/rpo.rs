@@ -8,7 +8,7 @@ use super::basis::PhaseKind;
 use super::copies::Survival;
 use super::doubts::is_staggered;
 use super::figure::summed;
-use super::stores::{Schedule, Store};
+use super::stores::{STREAM_LAG, Schedule, Store};
 use super::{FailureClass, Figure, LabelledPhase, RecoveryModel, switched_at};
 use crate::volumes::times;
 
@@ -60,7 +60,11 @@ impl RecoveryModel {
             || !copies.is_bulk && copies.remote.is_some() && self.loses_site()
             || self.restores_snapshot(service);
         if loss.rpo == Some(SimDuration::ZERO) && loss.lost_ops == 0 && !is_from_copy {
-            return summed(Vec::new());
+            // A light workload rarely has a write in flight when an asynchronous primary is lost.
+            let lagging = &self.repairs(record).lagging;
+            let written = copies.stores.first().filter(|store| lagging.contains(&store.name()));
+            let lag = written.map(|_| PhaseKind::ReplicationLag.lasting(STREAM_LAG));
+            return summed(Vec::from_iter(lag));
         }
 
         let is_logical = self.failure.class == FailureClass::Logical;

@@ -23,6 +23,7 @@ use super::remedy::{Remedy, ends_with_restart};
 use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
 use crate::facts::lists;
+use crate::layout::links::asynchronous_primaries;
 
 /// A result that this many runs share, without exception, is not simulated again.
 const CONFIRMATIONS: usize = 2;
@@ -118,13 +119,15 @@ impl<'a> Trials<'a> {
         }
     }
 
-    /// Stores in `records` which stores have data only on a host or rack that never returns.
+    /// Stores in `records` which stores have data only on a host or rack that never returns, or
+    /// may have their latest writes only there.
     pub(super) fn audit_lost_hosts(&mut self, records: &mut [Record]) {
         if !self.model.failure.lost_with_site.is_empty() {
             return;
         }
 
         let hosts = &self.scenario.topology.hosts;
+        let primaries = asynchronous_primaries(self.scenario);
         for record in records {
             // A selector would pick another host once the first has failed.
             let lost = self.lost_hosts(record);
@@ -134,6 +137,10 @@ impl<'a> Trials<'a> {
 
             let is_gone = |holder: &ProcessSpec| lost.contains_key(&holder.host);
             let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
+            let is_lost_primary = |it: &ProcessSpec| is_gone(it) && primaries.contains(&it.name);
+            let lagging = stores.clone().filter(|it| it.home().holders().any(is_lost_primary));
+            evidence_mut(record).repairs.lagging = lagging.map(Store::name).collect();
+
             let stranded = stores.filter(|store| {
                 if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
                     return true;

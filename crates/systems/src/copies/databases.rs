@@ -41,6 +41,11 @@ fn waits_for(
 pub(crate) fn add_replicas(links: &mut Links<'_>) {
     for servers in [links.clusters("database"), links.clusters("postgresql")].concat() {
         let (primary, replicas) = (servers[0], &servers[1..]);
+        let waits = |replica: &&ProcessSpec| waits_for(links, primary, replica, replicas);
+        if !replicas.is_empty() && !replicas.iter().any(waits) {
+            links.add_asynchronous_primary(primary);
+        }
+
         for replica in replicas {
             let mode = match dump_interval_s(links, replica) {
                 Some(interval_s) => Mode::Periodic(interval_s),
