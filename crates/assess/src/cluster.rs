@@ -80,13 +80,13 @@ impl<'a> Cluster<'a> {
         scenario.faults.retain(Fault::is_setup);
         scenario.objectives.clear();
         scenario.run.horizon = scenario.run.horizon.max(HORIZON);
-        if scenario.loads.iter().any(|load| load.service == "yarn-job") {
-            scenario.run.warm_up = scenario.run.warm_up.max(JOB_WARM_UP);
-        }
         scenario.run.measure_from = None;
-        // An import has no opinion on where its clients run. A scenario does, and runs as written.
+        // An import has no opinion on its clients or its warm-up. A scenario runs as written.
         if self.inspection.source.import.is_some() {
             separate_clients(&mut scenario.topology);
+            if scenario.loads.iter().any(|load| load.service == "yarn-job") {
+                scenario.run.warm_up = scenario.run.warm_up.max(JOB_WARM_UP);
+            }
         }
         if is_sparse_by_default(&scenario) {
             scenario.make_sparse();
