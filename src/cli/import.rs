@@ -1,5 +1,6 @@
 //! `hadr import`: converts upstream configuration files into a scenario.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
@@ -7,6 +8,7 @@ use hadr_core::model::Registry;
 use hadr_import::{FileFlag, HOSTS, Inputs};
 use hadr_report::check::import_summary::summary;
 use hadr_scenario::Vocabulary;
+use hadr_scenario::redact::redact_setting;
 
 use super::common::{print, print_stderr};
 use super::{Failure, Outcome};
@@ -129,6 +131,18 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
                  check` on the original files for details"
             ));
         }
+    }
+
+    // Everything else that hadr prints hides these values, which suggests that the file does too.
+    let settings = &inspection.scenario.settings;
+    let layers = settings.families.values().chain(settings.overrides.values());
+    let keys = layers.flat_map(|layer| &layer.keys);
+    let secret = keys.filter(|(key, value)| redact_setting(key, value) != **value);
+    for key in BTreeSet::from_iter(secret.map(|(key, _)| key)) {
+        print_stderr(&format!(
+            "warning: the scenario holds {key} as written, which may include a secret; protect it \
+             as you do the original files"
+        ));
     }
 
     // Standard output has the stamp too, because it may be redirected to a file.

@@ -41,3 +41,13 @@ fn hidden_keys_are_no_duplicates_and_real_names_stay() {
     folder.file("elasticsearch.yml", text);
     folder.expect("import elasticsearch.yml", 0, "ssl.password.file");
 }
+
+#[test]
+fn import_warns_that_its_scenario_holds_a_fencing_password() {
+    let fencing = "shell(ipmitool -P hunter2 power off)";
+    let folder = super::assess::cluster(&super::assess::HDFS.replace("shell(/bin/true)", fencing));
+    let (status, text) = folder.run("import conf -o cluster.toml --quiet");
+
+    assert!(status == 0 && !text.contains("hunter2"), "{text}");
+    assert!(text.contains("holds dfs.ha.fencing.methods as written"), "{text}");
+}
