@@ -18,6 +18,7 @@ use hadr_report::command_line::CommandLine;
 use hadr_report::compare::page::Language;
 use hadr_report::plan::{JSON_FILE, Report};
 use hadr_runner::run_cache::RunCache;
+use hadr_systems::notes::{Note, NoteKind};
 
 use self::inputs::{EXAMPLE_NAME, read_estate, read_file};
 use crate::cache::DiskCache;
@@ -158,7 +159,8 @@ impl Planner {
         let evaluator = Evaluator { progress: &*self.progress, ..silent };
         let environment = Environment { evaluator, files: &Disk };
         let file = self.title();
-        hadr_plan::plan(&estate, &self.sampling, &environment).map_err(|error| match error {
+        let planned = hadr_plan::plan(&estate, &self.sampling, &environment);
+        let mut outcome = planned.map_err(|error| match error {
             PlanError::Panic(panicked) => Error::from_panic(&panicked, self.reproduce()),
             PlanError::NoOption { line, message } => {
                 Error::InvalidInput(format!("{file}:{line}: {message}"))
@@ -167,7 +169,10 @@ impl Planner {
                 "{file}: a design cannot run with the settings of `config`: {reason}; see `hadr \
                  check`"
             )),
-        })
+        })?;
+        let warnings = read_file(self.path.as_deref())?.warnings.into_iter();
+        outcome.notes.extend(warnings.map(|text| Note::new(NoteKind::AmbiguousInput, text)));
+        Ok(outcome)
     }
 
     fn check_options(&self) -> Result<(), Error> {

@@ -36,9 +36,9 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-fn compare(folder: &Folder, disasters: &[String]) -> Value {
+fn compare(folder: &Folder, scenario: &str, disasters: &[String]) -> Value {
     let disasters = disasters.join(" ");
-    let command = format!("compare {SCENARIO} {disasters} {SEEDS} {TARGETS} --out compare");
+    let command = format!("compare {scenario} {disasters} {SEEDS} {TARGETS} --out compare");
     json(folder, &command, "compare/summary.json")
 }
 
@@ -61,7 +61,7 @@ fn shared_notes(result: &Value, disasters: &[&str]) -> BTreeSet<[String; 3]> {
 fn assert_plan_agrees(folder: &Folder, plan: &Value) {
     let header = folder.read(SCENARIO);
     let files = header.split_whitespace().filter(|word| word.starts_with("builtin/disasters/"));
-    let comparison = compare(folder, &Vec::from_iter(files.map(str::to_owned)));
+    let comparison = compare(folder, SCENARIO, &Vec::from_iter(files.map(str::to_owned)));
 
     let results = list(&plan["plan"]["applications"][0]["results"]);
     let disasters = Vec::from_iter(results.iter().map(|it| it["disaster"].as_str().unwrap()));
@@ -78,7 +78,12 @@ fn assert_plan_agrees(folder: &Folder, plan: &Value) {
     assert_eq!([&plan["evidence"], &comparison["evidence"]], ["provisional"; 2]);
 }
 
-fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
+/// Returns the comparison and the names of its disasters.
+fn assert_same_figures<'a>(
+    folder: &Folder,
+    scenario: &str,
+    assessment: &'a Value,
+) -> (Value, Vec<&'a str>) {
     // `assess` moves the clients out of a rack or site before it fails, which is another scenario.
     let failures = list(&assessment["failures"]).iter();
     let failures = Vec::from_iter(failures.filter(|it| it["before"]["class"] == "host"));
@@ -92,7 +97,7 @@ fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
         );
         folder.file(&format!("failure-{at}.toml"), &text)
     });
-    let comparison = compare(folder, &Vec::from_iter(files));
+    let comparison = compare(folder, scenario, &Vec::from_iter(files));
 
     for (failure, name) in failures.iter().zip(&names) {
         let (own, cell) = (&failure["before"], cell(&comparison, name));
@@ -103,6 +108,11 @@ fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
             assert_eq!(own[field], cell[field], "{field} of {name}");
         }
     }
+    (comparison, names)
+}
+
+fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
+    let (comparison, names) = assert_same_figures(folder, SCENARIO, assessment);
     let notes = shared_notes(assessment, &names);
     assert!(!notes.is_empty());
     assert_eq!(notes, shared_notes(&comparison, &names));
@@ -134,6 +144,53 @@ fn plan_shows_the_simplifications_of_its_models() {
     for text in written.iter().chain([&screen]) {
         let words = Vec::from_iter(text.split_whitespace()).join(" ");
         assert!(words.contains("starts without a Metastore or ZooKeeper in the model"), "{screen}");
+    }
+}
+
+#[test]
+fn an_ambiguous_quantity_reaches_every_file_of_a_plan() {
+    let folder = Folder::new();
+    folder.file("server.properties", super::kafka::SERVER);
+    folder.file("estate.toml", &ESTATE.replace("1,000 km", "1.200 km"));
+    folder.run("plan estate.toml --runs 1 --out plan");
+
+    let plan: Value = serde_json::from_str(&folder.read("plan/plan.json")).unwrap();
+    assert_eq!(plan["notes"][0]["kind"], "ambiguous-input");
+    for name in ["report.html", "runbook.md"] {
+        assert!(folder.read(&format!("plan/{name}")).contains("1.200 km"), "{name}");
+    }
+}
+
+#[test]
+fn assess_runs_a_yarn_scenario_as_written() {
+    let folder = Folder::new();
+    folder.file(
+        "yarn.toml",
+        r#"topology.roles = { zookeeper = 3, resourcemanager = 2, nodemanager = 3 }
+           workload = [{ service = "yarn-job", clients = 2, pace = "10s" }]"#,
+    );
+    let command = format!("assess yarn.toml {SEEDS} --out assess");
+    assert_same_figures(&folder, "yarn.toml", &json(&folder, &command, "assess/assessment.json"));
+}
+
+#[test]
+fn a_lost_asynchronous_primary_has_no_rpo_of_zero() {
+    let folder = Folder::new();
+    folder.file(
+        "conf/hive-site.xml",
+        "<configuration>
+           <property><name>hive.metastore.uris</name>
+             <value>thrift://h1.test:9083,thrift://h2.test:9083</value></property>
+           <property><name>javax.jdo.option.ConnectionURL</name>
+             <value>jdbc:mysql://db1.test,db2.test/hive</value></property>
+         </configuration>",
+    );
+    let semi_sync = "rpl_semi_sync_master_enabled=ON\nrpl_semi_sync_slave_enabled=ON\n";
+    for (settings, rpo_s, status) in [("", 1.0, 1), (semi_sync, 0.0, 0)] {
+        folder.file("conf/my.cnf", &format!("[mysqld]\nlog_bin=binlog\n{settings}"));
+        let (_, result) = super::assess::assess(&folder, "conf --rpo 0", status);
+        let lost = super::assess::failure(&result, "database host loss");
+        assert_eq!(lost["before"]["rpo"]["s"], rpo_s, "{settings}");
     }
 }
 

@@ -12,7 +12,7 @@ use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
-use hadr_systems::notes::Notes;
+use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::Disaster;
 use crate::arithmetic::COPY_INTERVALS;
@@ -166,6 +166,17 @@ impl<'a> Simulator<'a> {
             let disaster = &self.disasters[&name].name;
             notes.extend(Notes::of_case(&case, disaster, &Targets::default(), registry));
         }
+        if design.topology.processes.iter().any(|process| process.role.ends_with("-proxy")) {
+            let text = "the load balancers run beside the users, and no simulated failure hits \
+                        them; make them redundant, or the loss of one host stops the service";
+            notes.extend([Note::new(NoteKind::NotTested, text)]);
+        }
+
+        // A plan's RPO already allows for the lag of its mirrors and for skipped records.
+        let notes = Notes::from_iter(notes.into_iter().map(|note| match note.kind {
+            NoteKind::MirrorLag | NoteKind::Consumers => note.affecting_answer(false),
+            _ => note,
+        }));
         Ok(notes.about(&part.deployment.application.name))
     }
 

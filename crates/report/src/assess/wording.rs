@@ -153,6 +153,9 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
         let is_provisional = outcomes.iter().any(|outcome| outcome.verdict(goal).is_provisional());
         let meets = if is_provisional { "provisionally meets" } else { "meets" };
         text += &format!(" The cluster {meets} {} in {now} of {all} failures", targets(goal));
+        if is_provisional && evidence(outcomes, goal) == Some(Evidence::Confirmed) {
+            text += " (a miss is confirmed)";
+        }
         (!advice.after.is_empty() && met(&advice.after) != now)
             .then(|| format!("in {}", met(&advice.after)))
     } else {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
-use hadr_campaign::internal::Grade;
+use hadr_campaign::internal::{Basis, Grade, basis_of};
 use hadr_campaign::recovery::Figure;
 use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::plural;
@@ -62,7 +62,7 @@ fn volumes(Assessment { designs, cells, .. }: &Assessment) -> Note {
     let mut phases =
         cells.iter().flat_map(|cell| cell.headline_phases.iter().chain(&cell.rpo_phases));
     let note = Note::new(NoteKind::Assumption, format!("Restores assume {volumes}."));
-    note.affecting_answer(phases.any(|phase| phase.computed))
+    note.affecting_answer(phases.any(|phase| basis_of(phase) == Basis::Computed))
 }
 
 fn definitions(assessment: &Assessment) -> impl Iterator<Item = String> {

@@ -37,9 +37,10 @@ pub struct Report<'a> {
     pub json: Value,
 }
 
-/// The risks up to slow writes can make a plan unacceptable. The others tell how to operate it.
+/// Some risks can make a plan unacceptable. The others tell how to operate it.
 fn risk_note(risk: &Risk, plan: &Plan, outcome: &Outcome) -> Note {
-    let kind = if risk.kind <= RiskKind::SlowWrites { NoteKind::Risk } else { NoteKind::Caution };
+    let is_decisive = risk.kind <= RiskKind::ThinMargin || risk.kind == RiskKind::LeaseAgent;
+    let kind = if is_decisive { NoteKind::Risk } else { NoteKind::Caution };
     let note = Note::new(kind, wording::PLAIN.unlabelled_risk(risk, plan, outcome));
     Note { designs: wording::risk_subjects(risk).to_vec(), ..note }
 }

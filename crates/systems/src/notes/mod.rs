@@ -21,6 +21,8 @@ pub use self::scenario::HYPOTHETICAL_NOTE;
 pub enum NoteKind {
     /// The design has a part that no released software has.
     Hypothetical,
+    /// A value in the user's file has two readings.
+    AmbiguousInput,
     /// Data that existed before the run was destroyed.
     DataLoss,
     /// A model ignores a fault or a feature, so the run did not test what the scenario asks for.
