@@ -53,7 +53,7 @@ impl Simulator<'_> {
             let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
             Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
         }));
-        self.evaluator.extend(step, &mut cases, seeds)?;
+        self.evaluator.extend(step, &mut cases, |_| seeds.clone())?;
 
         let outcomes = self.evaluator.each(step, cases.len(), |at| {
             let scale = Scale::of(self.whole_cluster, design, failures[at]);

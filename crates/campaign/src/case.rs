@@ -1,13 +1,13 @@
 //! One design under one disaster, with its runs so far.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
 
-use hadr_core::model::Registry;
 use hadr_runner::Record;
-use hadr_runner::run_cache::RunCache;
+use hadr_runner::internal::{Prefix, Sequel};
 use hadr_scenario::Scenario;
 
+use crate::evaluator::Evaluator;
 use crate::recovery::{RecoveryModel, Verification};
 
 /// What the [evaluator](crate::evaluator::Evaluator) runs, and what figures are computed from.
@@ -74,20 +74,30 @@ impl Case {
         roles
     }
 
-    /// Returns only the `new` runs, for [`Self::append`].
+    /// Verifies the run that follows `runs`, and adds it to them.
     pub(crate) fn verify(
         &self,
-        new: &[Record],
-        registry: &Arc<Registry>,
-        cache: &RunCache,
-    ) -> CellRuns {
-        let mut verification = self.runs.verification.clone();
-        let records = match &self.scenario {
-            Some(scenario) => self.model.prolong(scenario, new, registry, cache, &mut verification),
-            None => new.to_vec(),
+        runs: &mut CellRuns,
+        (record, prefix): (Record, Prefix),
+        Evaluator { registry, cache, .. }: &Evaluator<'_>,
+    ) {
+        let seed = record.seed;
+        let record = match self.scenario.as_deref() {
+            Some(scenario) => {
+                let repeat = |sequel: &Sequel| {
+                    cache.repeat((scenario, sequel), registry, seed, &prefix).ok()
+                };
+                self.model.prolong(scenario, record, &repeat, &mut runs.verification)
+            }
+            None => record,
         };
-        let restated = records.iter().map(Record::at_service_level).collect();
-        CellRuns { records, restated, verification }
+        runs.restated.push(record.at_service_level());
+        runs.records.push(record);
+    }
+
+    /// An empty list for the runs that follow this case's, to be [appended](Self::append).
+    pub(crate) fn continuation(&self) -> CellRuns {
+        CellRuns { verification: self.runs.verification.clone(), ..CellRuns::default() }
     }
 
     pub(crate) fn append(&mut self, new: CellRuns) {
@@ -95,5 +105,38 @@ impl Case {
         self.runs.records.extend(new.records);
         self.runs.restated.extend(new.restated);
         self.runs.verification = new.verification;
+    }
+}
+
+/// Lets threads finish the runs of a case in any order, and has them verified in seed order
+/// without making a thread wait.
+pub(crate) struct Backlog<'a> {
+    case: &'a Case,
+    /// The verified runs, unless a thread is adding to them, and the others by position.
+    state: Mutex<(Option<CellRuns>, BTreeMap<usize, (Record, Prefix)>)>,
+}
+
+impl<'a> Backlog<'a> {
+    pub(crate) fn new(case: &'a Case) -> Backlog<'a> {
+        Backlog { case, state: Mutex::new((Some(case.continuation()), BTreeMap::new())) }
+    }
+
+    /// Adds a run, and verifies all whose turn has come unless another thread is doing that.
+    pub(crate) fn add(&self, position: usize, run: (Record, Prefix), evaluator: &Evaluator<'_>) {
+        let lock = || self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = lock();
+        state.1.insert(position, run);
+        let Some(mut verified) = state.0.take() else { return };
+        while let Some(next) = state.1.remove(&verified.count()) {
+            drop(state);
+            self.case.verify(&mut verified, next, evaluator);
+            state = lock();
+        }
+        state.0 = Some(verified);
+    }
+
+    pub(crate) fn into_runs(self) -> CellRuns {
+        let (verified, _) = self.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+        verified.expect("no thread is verifying")
     }
 }

@@ -1,6 +1,7 @@
 //! Runs the batches of every command that compares, assesses or plans.
 //!
-//! A run comes from the checkpoint or the cache if it can. Runs of one seed share their warm-up.
+//! A run comes from the checkpoint or the cache if it can. Runs of one seed share their warm-up,
+//! and the whole run if their faults hit the same hosts.
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -9,13 +10,15 @@ use std::sync::atomic::AtomicBool;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
+use hadr_runner::internal::Prefix;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::Scenario;
 
-use crate::case::Case;
+use crate::case::{Backlog, Case};
 use crate::compare::{Comparison, Plan, compare};
 use crate::pool::{Panicked, Pool};
+use crate::recovery::AUTOMATIC;
 use crate::shard::ShardIndex;
 
 /// Short runs consist mostly of transitions, in which nothing is omitted. The horizon would be a
@@ -75,6 +78,28 @@ impl<'a> Batch<'a> {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Task {
+    seed: u64,
+    cell: usize,
+    /// Among the tasks of the cell.
+    position: usize,
+}
+
+/// In the order of their seeds, because a warm-up is kept only until later seeds begin.
+fn tasks<S: IntoIterator<Item = u64>>(
+    scenarios: &[Option<Arc<Scenario>>],
+    seeds_of: impl Fn(usize) -> S,
+) -> Vec<Task> {
+    let cells = (0..scenarios.len()).filter(|cell| scenarios[*cell].is_some());
+    let mut tasks = Vec::from_iter(cells.flat_map(|cell| {
+        let seeds = seeds_of(cell).into_iter().enumerate();
+        seeds.map(move |(position, seed)| Task { seed, cell, position })
+    }));
+    tasks.sort_unstable();
+    tasks
+}
+
 impl<'a> Evaluator<'a> {
     /// An evaluator that reports no progress and cannot be stopped.
     pub fn new(registry: &Registry, cache: &'a RunCache, jobs: Option<NonZeroUsize>) -> Self {
@@ -129,26 +154,22 @@ impl<'a> Evaluator<'a> {
         batch: Batch<'_>,
         seeds_of: impl Fn(usize) -> S,
     ) -> Result<Vec<Vec<Record>>, Panicked> {
-        let cells = (0..batch.scenarios.len()).filter(|cell| batch.scenarios[*cell].is_some());
-        let tasks = cells.flat_map(|cell| seeds_of(cell).into_iter().map(move |seed| (seed, cell)));
-        let mut tasks = Vec::from_iter(tasks);
-        // A warm-up is kept only until the runs of the next seed begin.
-        tasks.sort_unstable();
-
+        let tasks = tasks(batch.scenarios, seeds_of);
         let finished = self.with_runs(batch, |run| {
             self.each(batch.step, tasks.len(), |task| {
-                let (seed, cell) = tasks[task];
+                let Task { seed, cell, .. } = tasks[task];
                 run(cell, seed)
             })
         })?;
         let mut records = vec![Vec::new(); batch.scenarios.len()];
-        for ((_, cell), record) in tasks.into_iter().zip(finished) {
+        for (Task { cell, .. }, record) in tasks.into_iter().zip(finished) {
             records[cell].push(record);
         }
         Ok(records)
     }
 
-    /// Simulates and verifies those of `seeds` that each case lacks.
+    /// Simulates and verifies those seeds of each case that it lacks. A run is verified at once,
+    /// so that its repeats can resume a copy of it and few copies exist at a time.
     ///
     /// # Errors
     /// Returns the panic of a run.
@@ -156,12 +177,25 @@ impl<'a> Evaluator<'a> {
         &self,
         step: &str,
         cases: &mut [Case],
-        seeds: Range<u64>,
+        seeds_of: impl Fn(usize) -> Range<u64>,
     ) -> Result<(), Panicked> {
         let scenarios = Vec::from_iter(cases.iter().map(|case| case.scenario.clone()));
-        let missing = |cell: usize| seeds.clone().skip(cases[cell].runs.count());
-        let records = self.run(Batch::new(step, &scenarios), missing)?;
-        self.verify(step, cases.iter_mut().zip(records.iter().map(Vec::as_slice)))
+        let missing = |cell: usize| seeds_of(cell).skip(cases[cell].runs.count());
+        let tasks = tasks(&scenarios, missing);
+        let backlogs = Vec::from_iter(cases.iter().map(Backlog::new));
+        self.cache.with_campaign(&scenarios, self.registry.clone(), false, |runs| {
+            self.each(step, tasks.len(), |task| {
+                let Task { seed, cell, position } = tasks[task];
+                let stored = runs.stored(cell, seed).map(|record| (record, Prefix::default()));
+                let run = stored
+                    .unwrap_or_else(|| runs.simulate_with_prefix(cell, seed, Some(AUTOMATIC)));
+                backlogs[cell].add(position, run, self);
+            })
+        })?;
+
+        let verified = Vec::from_iter(backlogs.into_iter().map(Backlog::into_runs));
+        cases.iter_mut().zip(verified).for_each(|(case, runs)| case.append(runs));
+        Ok(())
     }
 
     /// Adds new runs to their cases. Those that ended too early are run again, and repairs are
@@ -174,7 +208,11 @@ impl<'a> Evaluator<'a> {
         let additions = Vec::from_iter(additions);
         let verified = self.each(step, additions.len(), |at| {
             let (case, records) = &additions[at];
-            case.verify(records, &self.registry, self.cache)
+            let mut runs = case.continuation();
+            for record in *records {
+                case.verify(&mut runs, (record.clone(), Prefix::default()), self);
+            }
+            runs
         })?;
         for ((case, _), runs) in additions.into_iter().zip(verified) {
             case.append(runs);

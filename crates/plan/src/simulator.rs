@@ -145,7 +145,7 @@ impl<'a> Simulator<'a> {
         }
 
         let step = format!("{step} {}", design.name);
-        evaluator.extend(&step, &mut cases, seeds.clone())?;
+        evaluator.extend(&step, &mut cases, |_| seeds.clone())?;
         let mut targets = Targets::default();
         targets.confidence = self.confidence;
         let figures =

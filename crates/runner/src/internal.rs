@@ -14,6 +14,7 @@ pub use crate::hypothetical::HypotheticalSystems;
 use crate::record::{FaultRecord, Phase, Record};
 use crate::released_text;
 use crate::search::CheckedRun;
+pub use crate::sequel::{Prefix, Sequel};
 pub use crate::server_state::mechanisms::Mechanism;
 use crate::session::Session;
 

@@ -38,6 +38,7 @@ pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod search;
+mod sequel;
 mod server_state;
 mod service_level;
 mod service_view;

@@ -1,76 +1,103 @@
 //! Runs a design only once under disasters that do the same to it.
 //!
-//! The loss of a city is the loss of a site if the design has no other site in that city.
+//! The active NameNode's host may also be the ZooKeeper leader's, and the loss of a city is the
+//! loss of a site if the design has no other site there. Only a run can show what a selector hits.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hadr_core::collections::OrdMap;
-use hadr_faults::{Fault, Group, Kind};
+use hadr_core::engine::time::SimTime;
+use hadr_faults::{Fault, Kind, Trigger};
 use hadr_scenario::Scenario;
 
 use super::record::Record;
+use super::sequel::Prefix;
+use super::session::{Goal, Session};
+use super::targets::Victims;
 use super::warm::SEEDS_KEPT;
 
-/// Returns the faults with one spelling for each power loss of a whole site.
-fn canonical_faults(scenario: &Scenario) -> Vec<Fault> {
-    let sites = &scenario.topology.sites;
-    let is_alone = |name: &str| {
-        let region = sites.iter().find(|site| site.name == name).map(|site| &site.region);
-        sites.iter().filter(|site| Some(&site.region) == region).count() == 1
-    };
-    let mut faults = scenario.faults.clone();
-    for fault in faults.iter_mut().filter(|fault| fault.kind == Kind::PowerLoss) {
-        if let Group::RegionOf(site) | Group::Site(site) = &fault.target.of
-            && is_alone(site)
-        {
-            // The name only seeds random choices, and this fault makes none.
-            (fault.name, fault.target.of) = (String::new(), Group::Site(site.clone()));
-        }
-    }
-    faults
+/// The index of the first fault after the setup, if its name and selector only choose its victims.
+fn aimed_fault(faults: &[Fault]) -> Option<usize> {
+    use Kind::{Freeze, Kill, PowerLoss, Silence, Stop};
+    let index = faults.iter().position(|fault| !fault.is_setup())?;
+    let Fault { kind, when, .. } = &faults[index];
+    let is_plain = matches!(kind, PowerLoss | Kill | Stop | Freeze | Silence);
+    (is_plain && when.trigger == Trigger::Clock).then_some(index)
 }
 
-type SharedRecord = Arc<OnceLock<Record>>;
+/// Whether two plans differ at most in the name and the target of the aimed fault.
+fn differ_only_in_aim(own: &[Fault], other: &[Fault]) -> bool {
+    let Some(index) = aimed_fault(own).filter(|_| own.len() == other.len()) else { return false };
+    let mut redirected = other.to_vec();
+    redirected[index].name.clone_from(&own[index].name);
+    redirected[index].target.clone_from(&own[index].target);
+    redirected == own
+}
 
-/// The recent runs of scenarios that have an equivalent in the same campaign.
+/// A finished run, and the injection of its aimed fault.
+type SharedRun = ((SimTime, Victims), Arc<OnceLock<(Record, Prefix)>>);
+
+/// The recent runs of scenarios that may have an equivalent in the same campaign.
 pub(super) struct Twins {
-    /// For each scenario that has an equivalent, the index of the first of them.
+    /// For each such scenario, the index of the first of its kind.
     first: OrdMap<usize, usize>,
-    records: Mutex<OrdMap<(u64, usize), SharedRecord>>,
+    /// By seed and first scenario.
+    runs: Mutex<OrdMap<(u64, usize), Vec<SharedRun>>>,
 }
 
 impl Twins {
     /// `designs` has the same number for scenarios that differ only in their faults.
     pub(super) fn find(scenarios: &[Option<Arc<Scenario>>], designs: &[Option<usize>]) -> Twins {
-        let keys = scenarios
-            .iter()
-            .zip(designs)
-            .map(|(scenario, design)| Some(((*design)?, canonical_faults(scenario.as_deref()?))));
-        let (keys, mut first) = (Vec::from_iter(keys), OrdMap::new());
-        for (index, key) in keys.iter().enumerate().filter(|(_, key)| key.is_some()) {
-            if let Some(earlier) = keys[..index].iter().position(|other| other == key) {
-                first.insert(earlier, earlier);
-                first.insert(index, earlier);
+        let plans = scenarios.iter().zip(designs).enumerate();
+        let plans = Vec::from_iter(plans.filter_map(|(index, (scenario, design))| {
+            Some((index, (*design)?, &scenario.as_deref()?.faults))
+        }));
+
+        let mut first = OrdMap::new();
+        for (at, (index, design, faults)) in plans.iter().enumerate() {
+            let mut same_design = plans[..at].iter().filter(|(_, other, _)| other == design);
+            if let Some((earlier, ..)) = same_design.find(|it| differ_only_in_aim(faults, it.2)) {
+                first.insert(*earlier, *earlier);
+                first.insert(*index, *earlier);
             }
         }
-        Twins { first, records: Mutex::default() }
+        Twins { first, runs: Mutex::default() }
     }
 
-    /// Returns the record of an equivalent scenario's run, or else calls `simulate`.
-    pub(super) fn run(&self, scenario: usize, seed: u64, simulate: impl Fn() -> Record) -> Record {
-        let Some(first) = self.first.get(&scenario) else { return simulate() };
+    /// Returns the result of an equivalent run, or else calls `finish`. `run` is at time zero.
+    pub(super) fn finish(
+        &self,
+        scenario: usize,
+        mut run: Session,
+        finish: impl FnOnce(Session) -> (Record, Prefix),
+    ) -> (Record, Prefix) {
+        let Some(first) = self.first.get(&scenario) else { return finish(run) };
+        let Some(injection) = run.advance_to_aimed_fault() else { return finish(run) };
+
         let shared = {
-            let mut records = self.records.lock().unwrap_or_else(PoisonError::into_inner);
-            records.retain(|(other, _), _| other.abs_diff(seed) < SEEDS_KEPT);
-            records.entry((seed, *first)).or_default().clone()
+            let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+            runs.retain(|(seed, _), _| seed.abs_diff(run.seed) < SEEDS_KEPT);
+            let known = runs.entry((run.seed, *first)).or_default();
+            let at = known.iter().position(|(other, _)| *other == injection).unwrap_or_else(|| {
+                known.push((injection, Arc::default()));
+                known.len() - 1
+            });
+            known[at].1.clone()
         };
-        let mut is_own = false;
-        let record = shared.get_or_init(|| {
-            is_own = true;
-            simulate()
-        });
-        // A fault that was not injected is recorded with its target as written.
-        let is_equal = is_own || record.faults.iter().all(|fault| fault.at.is_some());
-        if is_equal { record.clone() } else { simulate() }
+        shared.get_or_init(|| finish(run)).clone()
+    }
+}
+
+impl Session {
+    /// Returns `None` if the fault hits nothing when it is due.
+    fn advance_to_aimed_fault(&mut self) -> Option<(SimTime, Victims)> {
+        let index = aimed_fault(&self.scenario.faults)?;
+        let due = self.injector.first_due_of(&self.scenario.faults[index..=index])?;
+        // At the horizon the run is over, and its record would name the target as written.
+        if self.horizon() <= due {
+            return None;
+        }
+        self.advance_to(due, Goal::End);
+        self.injector.injection(index).cloned()
     }
 }

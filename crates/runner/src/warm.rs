@@ -3,12 +3,13 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use hadr_core::collections::OrdMap;
-use hadr_core::engine::time::SimTime;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
 use hadr_scenario::Scenario;
 
 use super::record::Record;
+use super::sequel::Prefix;
 use super::session::{Session, Watch};
 use super::twins::Twins;
 
@@ -111,15 +112,25 @@ impl<'a> WarmUps<'a> {
     /// # Panics
     /// Panics if the scenario does not exist or cannot be built.
     pub fn run(&self, scenario: usize, seed: u64) -> Record {
-        self.twins.run(scenario, seed, || self.simulate(scenario, seed))
+        self.run_with_prefix(scenario, seed, None).0
     }
 
-    fn simulate(&self, index: usize, seed: u64) -> Record {
+    /// Also returns what repeats can resume, if repairs begin `repair_delay` after the last fault.
+    pub(crate) fn run_with_prefix(
+        &self,
+        index: usize,
+        seed: u64,
+        repair_delay: Option<SimDuration>,
+    ) -> (Record, Prefix) {
+        self.twins.finish(index, self.open(index, seed), |run| Prefix::of(run, repair_delay))
+    }
+
+    fn open(&self, index: usize, seed: u64) -> Session {
         let scenario = self.scenarios[index].clone().expect("an applicable disaster");
         let registry = self.registry.clone();
         let Some(design) = self.designs[index] else {
             let session = Session::open(scenario, registry, seed, self.watch);
-            return session.expect("the scenario is valid").finish();
+            return session.expect("the scenario is valid");
         };
         let cache = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         let known = cache().get(&(seed, design)).cloned();
@@ -131,6 +142,6 @@ impl<'a> WarmUps<'a> {
             cache.insert((seed, design), warm.clone());
             warm
         });
-        warm.continue_with(scenario).finish()
+        warm.continue_with(scenario)
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_runner::internal::evidence;
+use hadr_runner::Record;
+use hadr_runner::internal::{Prefix, Sequel, evidence};
 use hadr_runner::record::ServiceRecord;
 use hadr_runner::run_cache::RunCache;
-use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 use hadr_scenario::internal::client_restart_time;
 
@@ -16,7 +16,7 @@ use super::trials::{TrialResults, Trials};
 use super::{FailureClass, RecoveryModel, elapsed, is_unrecovered, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
-pub(super) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
+pub(crate) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
 /// The time that operators get to fail over a site.
 const MANUAL: SimDuration = SimDuration::from_secs(24 * 3_600);
 /// Monitors that have raised no alert by this time after the last fault consider the site healthy.
@@ -28,6 +28,9 @@ const EVENTS_MAX: u64 = 50_000_000;
 
 /// If more time changes nothing in this many runs in a row, the design needs an operator.
 const FUTILE_MAX: usize = 2;
+
+/// Repeats the run that is being verified. Returns `None` if the design rejects the changes.
+pub(crate) type Repeat<'a> = dyn Fn(&Sequel) -> Option<Record> + 'a;
 
 /// What the earlier runs of a cell have shown. With it, the result of a seed does not depend on
 /// how the seeds are divided into batches.
@@ -109,96 +112,83 @@ impl RecoveryModel {
         registry: &Arc<Registry>,
         cache: &RunCache,
     ) -> Vec<Record> {
-        let mut verification = Verification::default();
-        let records = self.prolong(scenario, records, registry, cache, &mut verification);
-        self.is_cut_short = verification.is_cut_short;
+        let mut known = Verification::default();
+        let records = Vec::from_iter(records.iter().map(|record| {
+            let repeat = |sequel: &Sequel| {
+                cache.repeat((scenario, sequel), registry, record.seed, &Prefix::default()).ok()
+            };
+            self.prolong(scenario, record.clone(), &repeat, &mut known)
+        }));
+        self.is_cut_short = known.is_cut_short;
         records
     }
 
-    /// Returns the [verified](Self::verified) runs, which follow those that `known` describes.
+    /// Returns the [verified](Self::verified) run, which follows those that `known` describes.
     pub(crate) fn prolong(
         &self,
         scenario: &Scenario,
-        records: &[Record],
-        registry: &Arc<Registry>,
-        cache: &RunCache,
+        record: Record,
+        repeat: &Repeat<'_>,
         known: &mut Verification,
-    ) -> Vec<Record> {
-        let mut records = Vec::from_iter(records.iter().cloned().map(Record::without_timeline));
-        let repeat = |record: &Record, horizon| {
-            let mut longer = scenario.clone();
-            longer.run.horizon = horizon;
-            cache.run(&longer, registry, record.seed, Watch::default()).ok()
-        };
-        known.is_cut_short = known.is_cut_short
-            || self.await_recovery(scenario, &mut records, repeat, known).is_none();
-        self.await_consequences(&mut records, repeat, known);
-
-        let mut trials = Trials::new(self, scenario, registry, cache);
-        trials.known = std::mem::take(&mut known.trials);
-        trials.audit_lost_site(&mut records);
-        trials.audit_lost_hosts(&mut records);
-        if !known.is_cut_short {
-            records.iter_mut().for_each(|record| trials.try_repairs(record));
+    ) -> Record {
+        let mut record = record.without_timeline();
+        if !known.is_cut_short && known.futile_repeats < FUTILE_MAX {
+            self.await_recovery(scenario, &mut record, repeat, known);
         }
-        known.trials = trials.known;
-        records
+        // The other runs would stay unknown too, at the same cost each.
+        if !known.has_endless_consequence {
+            known.has_endless_consequence = !self.await_consequences(&mut record, repeat);
+        }
+
+        let mut trials = Trials::new(self, scenario, repeat, &mut known.trials);
+        trials.audit_lost_site(&mut record);
+        trials.audit_lost_hosts(&mut record);
+        if !known.is_cut_short {
+            trials.try_repairs(&mut record);
+        }
+        record
     }
 
-    /// Returns `None` if a run would take too long to repeat.
     fn await_recovery(
         &self,
         scenario: &Scenario,
-        records: &mut [Record],
-        repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
-        known: &mut Verification,
-    ) -> Option<()> {
-        for record in records {
-            if known.futile_repeats == FUTILE_MAX {
-                break;
-            }
-            let Some(horizon) = self.longer_horizon(scenario, record) else { continue };
-            // Operators are usually done long before their limit.
-            let expected = horizon.min(self.failure.schedule_end + AUTOMATIC);
-            let repeated = is_affordable(record, expected).then(|| repeat(record, horizon))??;
-
-            let states = |run: &Record| {
-                let state = |one| (run.service_level(one).is_down(), one.measure.rto.censored());
-                Vec::from_iter(run.services.iter().map(state))
-            };
-            let is_same = self.is_unrecovered(&repeated)
-                && states(&repeated) == states(record)
-                && repeated.faults == record.faults
-                && switched_at(&repeated) == switched_at(record);
-            *record = repeated;
-            known.futile_repeats = if is_same { known.futile_repeats + 1 } else { 0 };
-        }
-        Some(())
-    }
-
-    fn await_consequences(
-        &self,
-        records: &mut [Record],
-        repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
+        record: &mut Record,
+        repeat: &Repeat<'_>,
         known: &mut Verification,
     ) {
+        let Some(horizon) = self.longer_horizon(scenario, record) else { return };
+        // Operators are usually done long before their limit.
+        let expected = horizon.min(self.failure.schedule_end + AUTOMATIC);
+        let repeated = is_affordable(record, expected).then(|| repeat(&Sequel::until(horizon)));
+        let Some(repeated) = repeated.flatten() else {
+            known.is_cut_short = true;
+            return;
+        };
+
+        let states = |run: &Record| {
+            let state = |one| (run.service_level(one).is_down(), one.measure.rto.censored());
+            Vec::from_iter(run.services.iter().map(state))
+        };
+        let is_same = self.is_unrecovered(&repeated)
+            && states(&repeated) == states(record)
+            && repeated.faults == record.faults
+            && switched_at(&repeated) == switched_at(record);
+        *record = repeated;
+        known.futile_repeats = if is_same { known.futile_repeats + 1 } else { 0 };
+    }
+
+    /// Returns whether no consequence is left pending.
+    fn await_consequences(&self, record: &mut Record, repeat: &Repeat<'_>) -> bool {
         let is_pending = |record: &Record| {
             !evidence(record).pending.is_empty() && self.surviving(record).next().is_some()
         };
-        for record in records {
-            // The other runs would stay unknown too, at the same cost each.
-            if known.has_endless_consequence {
-                break;
-            }
-            for _ in 0..CONSEQUENCES_MAX {
-                // The service must also have time to recover from the consequence.
-                let horizon =
-                    evidence(record).horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
-                let horizon = horizon.filter(|it| is_pending(record) && is_affordable(record, *it));
-                let Some(repeated) = horizon.and_then(|it| repeat(record, it)) else { break };
-                *record = repeated;
-            }
-            known.has_endless_consequence = is_pending(record);
+        for _ in 0..CONSEQUENCES_MAX {
+            // The service must also have time to recover from the consequence.
+            let horizon = evidence(record).horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
+            let horizon = horizon.filter(|it| is_pending(record) && is_affordable(record, *it));
+            let Some(repeated) = horizon.and_then(|it| repeat(&Sequel::until(it))) else { break };
+            *record = repeated;
         }
+        !is_pending(record)
     }
 }

@@ -30,7 +30,7 @@ use hadr_faults::Fault;
 use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::{disaster_start, evidence, failures, phase_kind};
+use hadr_runner::internal::{Prefix, Sequel, disaster_start, evidence, failures, phase_kind};
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -44,9 +44,9 @@ use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
 pub(crate) use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, Seconds};
-pub(crate) use self::horizon::Verification;
+pub(crate) use self::horizon::{AUTOMATIC, Verification};
 use self::stores::{Finder, Store};
-use self::trials::Trials;
+use self::trials::{TrialResults, Trials};
 use crate::volumes::Volumes;
 
 /// The recovery arithmetic of one design under one disaster.
@@ -223,10 +223,15 @@ impl RecoveryModel {
 
         let registry = Arc::new(registry.clone());
         let cache = RunCache::default();
-        let mut trials = Trials::new(&model, scenario, &registry, &cache);
+        let seed = record.seed;
+        let repeat = |sequel: &Sequel| {
+            cache.repeat((scenario, sequel), &registry, seed, &Prefix::default()).ok()
+        };
+        let mut known = TrialResults::default();
+        let mut trials = Trials::new(&model, scenario, &repeat, &mut known);
         let mut record = record.clone();
-        trials.audit_lost_site(std::slice::from_mut(&mut record));
-        trials.audit_lost_hosts(std::slice::from_mut(&mut record));
+        trials.audit_lost_site(&mut record);
+        trials.audit_lost_hosts(&mut record);
         // The seed alone does not repeat a forked run.
         if !is_cut_short && record.lineage.is_empty() {
             trials.try_repairs(&mut record);

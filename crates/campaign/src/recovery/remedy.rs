@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_faults::{Backup, End, Fault, Group, Kind, Pick, Target, When};
 use hadr_runner::Record;
+use hadr_runner::internal::Sequel;
 use hadr_scenario::Scenario;
 
 use super::failure::{is_hardware, is_lasting};
@@ -60,28 +61,28 @@ fn plan_zero(scenario: &Scenario, record: &Record) -> SimTime {
 }
 
 impl RecoveryModel {
-    /// The scenario of `record` with `remedy` applied at `at`.
+    /// The changes to the scenario of `record` that apply `remedy` at `at`.
     pub(super) fn repaired(
         &self,
         scenario: &Scenario,
         record: &Record,
         remedy: Remedy,
         at: SimTime,
-    ) -> Scenario {
-        let mut faults = scenario.faults.clone();
-        for (fault, run) in faults.iter_mut().zip(&record.faults) {
-            let ends = ends_with_restart(fault)
+    ) -> Sequel {
+        let (mut ends, mut added) = (Vec::new(), Vec::new());
+        for (index, (fault, run)) in scenario.faults.iter().zip(&record.faults).enumerate() {
+            let is_ended = ends_with_restart(fault)
                 || remedy.replaces_hardware && is_hardware(fault, self.failure.class);
-            if let Some(injected) = run.at.filter(|_| ends) {
-                fault.until = End::After(elapsed(injected, at));
+            if let Some(injected) = run.at.filter(|_| is_ended) {
+                ends.push((index, elapsed(injected, at)));
             }
         }
 
         let lead_time = if remedy.replaces_hardware { BOOT } else { STEP };
         let start = elapsed(plan_zero(scenario, record), at) + lead_time;
         let mut add = |delay: SimDuration, kind, of, until| {
-            faults.push(Fault {
-                name: format!("repair-{}", faults.len()),
+            added.push(Fault {
+                name: format!("repair-{}", scenario.faults.len() + added.len()),
                 kind,
                 target: Target { of, pick: Pick::All },
                 when: When::at(start + delay),
@@ -125,9 +126,8 @@ impl RecoveryModel {
             add(PATIENCE + STEP.times(step), command, Group::Role(role.to_owned()), End::Act);
         }
 
-        let mut repaired = Scenario { faults, ..scenario.clone() };
-        let run = &mut repaired.run;
-        run.horizon = at.since_start().saturating_sub(run.warm_up) + AUTOMATIC + run.stability;
-        repaired
+        let run = &scenario.run;
+        let horizon = at.since_start().saturating_sub(run.warm_up) + AUTOMATIC + run.stability;
+        Sequel { ends, added, horizon }
     }
 }

@@ -1,24 +1,21 @@
 //! Checks the preconditions of computed repairs, by repeating a run with more faults.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::model::Registry;
 use hadr_core::mutation;
 use hadr_faults::{Fault, Group, Kind, Pick, Target};
 use hadr_measure::repair::{Repairs, Trial};
-use hadr_runner::internal::evidence_mut;
+use hadr_runner::Record;
+use hadr_runner::internal::{Sequel, evidence_mut};
 use hadr_runner::record::{DestroyedData, FaultRecord, ServiceRecord};
-use hadr_runner::run_cache::RunCache;
-use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 
 use super::copies::Survival;
 use super::failure::is_lasting;
 use super::forced_start::{ForcedStart, record_losses};
-use super::horizon::{AUTOMATIC, is_affordable};
+use super::horizon::{AUTOMATIC, Repeat, is_affordable};
 use super::remedy::{Remedy, ends_with_restart};
 use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
@@ -38,13 +35,12 @@ struct Symptom {
     needs_restore: bool,
 }
 
-/// The trials of one design under one disaster.
+/// The trials for one run.
 pub(super) struct Trials<'a> {
     model: &'a RecoveryModel,
     scenario: &'a Scenario,
-    registry: &'a Arc<Registry>,
-    cache: &'a RunCache,
-    pub(super) known: TrialResults,
+    repeat: &'a Repeat<'a>,
+    known: &'a mut TrialResults,
 }
 
 /// The results that later runs of the same cell may reuse.
@@ -88,69 +84,66 @@ impl<'a> Trials<'a> {
     pub(super) fn new(
         model: &'a RecoveryModel,
         scenario: &'a Scenario,
-        registry: &'a Arc<Registry>,
-        cache: &'a RunCache,
+        repeat: &'a Repeat<'a>,
+        known: &'a mut TrialResults,
     ) -> Trials<'a> {
-        Trials { model, scenario, registry, cache, known: TrialResults::default() }
+        Trials { model, scenario, repeat, known }
     }
 
-    /// Stores in `records` what a destroyed site took with it, if it held part of a cluster or
+    /// Stores in `record` what a destroyed site took with it, if it held part of a cluster or
     /// another fault has erased data.
     ///
     /// The surviving servers may accept writes although some data had all its replicas in that
     /// site. The disk audit counts them in a run that also wipes the site's disks.
-    pub(super) fn audit_lost_site(&mut self, records: &mut [Record]) {
+    pub(super) fn audit_lost_site(&mut self, record: &mut Record) {
         let failure = &self.model.failure;
         let is_gone = |holder: &ProcessSpec| failure.lost_with_site.contains(&holder.host);
         let mut stores = self.model.copies.values().flat_map(|copies| &copies.stores);
         let is_stretched = stores.any(|store| {
             !store.home().is_lost(is_gone) && store.home().shard_holders().any(is_gone)
         });
-        let first = records.iter().find(|record| !record.faults_were_ineffective());
         let is_weakened = failure.erases && !failure.lost_with_site.is_empty();
-        let Some(first) = first.filter(|_| is_stretched || is_weakened) else { return };
+        if record.faults_were_ineffective() || !(is_stretched || is_weakened) {
+            return;
+        }
 
-        let wipes = self.power_losses(first).map(|(fault, _)| (fault, fault.target.clone()));
-        let destroyed = self.destroyed_by(wipes, first).iter().cloned();
+        let wipes = self.power_losses(record).map(|(fault, _)| (fault, fault.target.clone()));
+        let destroyed = self.destroyed_by(wipes, record).iter().cloned();
         let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
         let lost = BTreeMap::from_iter(lost);
-        for record in records.iter_mut().filter(|record| !record.faults_were_ineffective()) {
-            evidence_mut(record).repairs.lost_with_site.clone_from(&lost);
-        }
+        evidence_mut(record).repairs.lost_with_site = lost;
     }
 
-    /// Stores in `records` which stores have data only on a host or rack that never returns, or
+    /// Stores in `record` which stores have data only on a host or rack that never returns, or
     /// may have their latest writes only there.
-    pub(super) fn audit_lost_hosts(&mut self, records: &mut [Record]) {
+    pub(super) fn audit_lost_hosts(&mut self, record: &mut Record) {
         if !self.model.failure.lost_with_site.is_empty() {
             return;
         }
 
         let hosts = &self.scenario.topology.hosts;
         let primaries = asynchronous_primaries(self.scenario);
-        for record in records {
-            // A selector would pick another host once the first has failed.
-            let lost = self.lost_hosts(record);
-            let wipes = lost.iter().map(|(host, fault)| {
-                (*fault, Target { of: Group::Host(hosts[*host].name.clone()), pick: Pick::All })
-            });
+        // A selector would pick another host once the first has failed.
+        let lost = self.lost_hosts(record);
+        let wipes = lost.iter().map(|(host, fault)| {
+            (*fault, Target { of: Group::Host(hosts[*host].name.clone()), pick: Pick::All })
+        });
 
-            let is_gone = |holder: &ProcessSpec| lost.contains_key(&holder.host);
-            let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
-            let is_lost_primary = |it: &ProcessSpec| is_gone(it) && primaries.contains(&it.name);
-            let lagging = stores.clone().filter(|it| it.home().holders().any(is_lost_primary));
-            evidence_mut(record).repairs.lagging = lagging.map(Store::name).collect();
+        let is_gone = |holder: &ProcessSpec| lost.contains_key(&holder.host);
+        let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
+        let is_lost_primary = |it: &ProcessSpec| is_gone(it) && primaries.contains(&it.name);
+        let lagging = stores.clone().filter(|it| it.home().holders().any(is_lost_primary));
+        evidence_mut(record).repairs.lagging = lagging.map(Store::name).collect();
 
-            let stranded = stores.filter(|store| {
-                if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
-                    return true;
-                }
-                let is_named = |data: &DestroyedData| data.store == store.name();
-                store.home().shard_holders().any(is_gone)
-                    && self.destroyed_by(wipes.clone(), record).iter().any(is_named)
-            });
-            evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
-        }
+        let stranded = stores.filter(|store| {
+            if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
+                return true;
+            }
+            let is_named = |data: &DestroyedData| data.store == store.name();
+            store.home().shard_holders().any(is_gone)
+                && self.destroyed_by(wipes.clone(), record).iter().any(is_named)
+        });
+        evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
     }
 
     /// The hosts that never return, each with the fault that stopped it.
@@ -199,16 +192,15 @@ impl<'a> Trials<'a> {
         wipes: impl Iterator<Item = (&'a Fault, Target)>,
         record: &Record,
     ) -> Vec<DestroyedData> {
-        let mut wiped = self.scenario.clone();
-        for (index, (fault, target)) in wipes.enumerate() {
+        let added = Vec::from_iter(wipes.enumerate().map(|(index, (fault, target))| {
             let (name, kind) = (format!("lost-disks-{index}"), Kind::DiskWipe { files: None });
-            wiped.faults.push(Fault { name, kind, target, ..fault.clone() });
-        }
+            Fault { name, kind, target, ..fault.clone() }
+        }));
 
         let last = record.faults.iter().filter_map(|it| it.at).max().unwrap_or(record.ended_at);
-        wiped.run.horizon =
-            last.since_start().saturating_sub(wiped.run.warm_up) + SimDuration::from_secs(1);
-        self.run(&wiped, record).map(|run| run.destroyed_data()).unwrap_or_default()
+        let last_after = last.since_start().saturating_sub(self.scenario.run.warm_up);
+        let wiped = Sequel { added, ..Sequel::until(last_after + SimDuration::from_secs(1)) };
+        (self.repeat)(&wiped).map(|run| run.destroyed_data()).unwrap_or_default()
     }
 
     /// Tries repairs, quickest first, until every service recovers, and stores the results.
@@ -245,7 +237,7 @@ impl<'a> Trials<'a> {
         let mut tried = open.iter().filter(|symptom| applies(symptom));
         let is_settled = tried.all(|symptom| self.settled(remedy, symptom).is_some());
         let repaired = (!is_settled)
-            .then(|| self.run(&self.model.repaired(self.scenario, record, remedy, at), record));
+            .then(|| (self.repeat)(&self.model.repaired(self.scenario, record, remedy, at)));
 
         let open_before = open.len();
         open.retain(|symptom| {
@@ -352,9 +344,5 @@ impl<'a> Trials<'a> {
             failure.broken.map(|_| remedy(true, true)),
         ];
         remedies.into_iter().flatten().collect()
-    }
-
-    fn run(&self, scenario: &Scenario, original: &Record) -> Option<Record> {
-        self.cache.run(scenario, self.registry, original.seed, Watch::default()).ok()
     }
 }

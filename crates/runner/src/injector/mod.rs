@@ -12,6 +12,7 @@ mod misconfiguration;
 mod multi_step;
 mod network;
 mod rates;
+mod revision;
 mod steady;
 mod triggers;
 
@@ -93,6 +94,8 @@ struct FaultState {
     taken_down: Option<ProcessId>,
     skip_reason: Option<SkipReason>,
     until: Option<SimTime>,
+    /// For a fault without an end: the place among simultaneous actions that its end would have.
+    end_sequence: Option<u32>,
     over: bool,
 }
 
@@ -177,6 +180,7 @@ impl FaultInjector {
                 taken_down: None,
                 skip_reason: None,
                 until: None,
+                end_sequence: None,
                 over: false,
             });
             let (zero, window) = (self.zero, fault.when.window);
@@ -248,8 +252,13 @@ impl FaultInjector {
     }
 
     fn enqueue(&mut self, at: SimTime, action: Action) {
-        self.schedule.insert((at, FAULTS_MAX + self.next_sequence), action);
+        let sequence = self.take_sequence();
+        self.schedule.insert((at, sequence), action);
+    }
+
+    const fn take_sequence(&mut self) -> u32 {
         self.next_sequence += 1;
+        FAULTS_MAX + self.next_sequence
     }
 
     pub(super) fn next_due(&self) -> Option<SimTime> {
@@ -434,7 +443,11 @@ impl FaultInjector {
                 self.enqueue(due, Action::Heal(index));
             }
             (End::On(_), _) => self.await_end(index, world, targets),
-            (End::Never | End::Tolerated, _) => state.over = true,
+            (End::Never, _) => {
+                state.over = true;
+                self.states[index].end_sequence = Some(self.take_sequence());
+            }
+            (End::Tolerated, _) => state.over = true,
             (End::Act, Kind::Restart { .. }) => {}
             (End::Act, _) => (state.until, state.over) = (Some(now), true),
         }

@@ -7,6 +7,7 @@ mod key;
 
 use std::sync::Arc;
 
+use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_scenario::Scenario;
 use serde::Serialize;
@@ -16,6 +17,7 @@ pub use self::key::Key;
 use self::key::simulated_part;
 use crate::objectives::Objectives;
 use crate::record::Weight;
+use crate::sequel::{Prefix, Sequel};
 use crate::warm::WarmUps;
 use crate::write_latency::WriteLatencies;
 use crate::{Record, Session, Watch};
@@ -47,11 +49,39 @@ impl RunCache {
         watch: Watch,
     ) -> Result<Record, String> {
         let key = entry(self.key_of(scenario), &format!("{watch:?}"), seed);
+        self.stored_or(key, scenario, |simulated| {
+            Ok(Session::open(simulated, registry.clone(), seed, watch)?.finish())
+        })
+    }
+
+    /// The result, without a timeline, of repeating a run of `scenario` that has left `prefix`.
+    ///
+    /// # Errors
+    /// Fails if the design has no use for a command that `sequel` adds.
+    pub fn repeat(
+        &self,
+        (scenario, sequel): (&Scenario, &Sequel),
+        registry: &Arc<Registry>,
+        seed: u64,
+        prefix: &Prefix,
+    ) -> Result<Record, String> {
+        let scenario = sequel.applied_to(scenario);
+        self.stored_or(entry(self.key_of(&scenario), REPEAT, seed), &scenario, |simulated| {
+            let unstarted = Session::open(simulated, registry.clone(), seed, Watch::default())?;
+            Ok(prefix.finish(sequel, unstarted))
+        })
+    }
+
+    fn stored_or(
+        &self,
+        key: Option<Key>,
+        scenario: &Scenario,
+        simulate: impl FnOnce(Arc<Scenario>) -> Result<Record, String>,
+    ) -> Result<Record, String> {
         if let Some(record) = self.get(key) {
             return Ok(evaluated(record, scenario));
         }
-        let simulated = Arc::new(simulated_part(scenario));
-        let record = Session::open(simulated, registry.clone(), seed, watch)?.finish();
+        let record = simulate(Arc::new(simulated_part(scenario)))?;
         self.put(key, &record);
         Ok(evaluated(record, scenario))
     }
@@ -136,7 +166,21 @@ impl CampaignRuns<'_> {
     /// # Panics
     /// Panics if the scenario does not exist or cannot be built.
     pub fn simulate(&self, cell: usize, seed: u64) -> Record {
-        let mut record = self.warm_ups.run(cell, seed);
+        self.simulate_with_prefix(cell, seed, None).0
+    }
+
+    /// Also returns what [`RunCache::repeat`] can resume, if repairs begin `repair_delay` after
+    /// the last fault.
+    ///
+    /// # Panics
+    /// Panics if the scenario does not exist or cannot be built.
+    pub fn simulate_with_prefix(
+        &self,
+        cell: usize,
+        seed: u64,
+        repair_delay: Option<SimDuration>,
+    ) -> (Record, Prefix) {
+        let (mut record, prefix) = self.warm_ups.run_with_prefix(cell, seed, repair_delay);
         let mut timeline = std::mem::take(&mut record.timeline);
         record.evidence_mut().named_events.0 = Vec::new();
         timeline.retain(|line| self.timelines && line.weight != Weight::Detail);
@@ -146,11 +190,12 @@ impl CampaignRuns<'_> {
         }
         self.cache.put(entry(self.keys[cell], RUN, seed), &record);
         let scenario = self.scenarios[cell].as_ref().expect("it was simulated");
-        evaluated(Record { timeline, ..record }, scenario)
+        (evaluated(Record { timeline, ..record }, scenario), prefix)
     }
 }
 
 const RUN: &str = "run";
+const REPEAT: &str = "repeat";
 const TIMELINE: &str = "timeline";
 
 fn entry(scenario: Option<Key>, kind: &str, seed: u64) -> Option<Key> {

@@ -83,7 +83,7 @@ pub struct Session {
     event_buffer: Vec<Stamped>,
     pub(super) audits_open: u32,
     audit_names: Arc<[EventName]>,
-    heal_recorded: bool,
+    pub(super) heal_recorded: bool,
     /// When the last delayed consequence is due. Cleared when a fault, process or role changes.
     pub(super) consequences_due: OnceLock<SimTime>,
     /// When a process last became active or stopped being so.
@@ -93,7 +93,7 @@ pub struct Session {
     /// When sparse mode next looks ahead for faults. `NEVER` in an exact run.
     review_at: SimTime,
     /// How long the services must have been stable before the run may end.
-    lease: SimDuration,
+    pub(super) lease: SimDuration,
     pub(super) ends_when_violated: bool,
     /// Collected only when fuzzing.
     pub(super) coverage: Option<Coverage>,
@@ -275,7 +275,7 @@ impl Session {
         self.advance_to(horizon, Goal::End);
     }
 
-    fn is_over(&self) -> bool {
+    pub(super) fn is_over(&self) -> bool {
         if self.ends_when_violated && self.oracle.violated() {
             return true;
         }
