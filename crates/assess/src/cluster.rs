@@ -88,7 +88,12 @@ impl<'a> Cluster<'a> {
                 scenario.run.warm_up = scenario.run.warm_up.max(JOB_WARM_UP);
             }
         }
-        if is_sparse_by_default(&scenario) {
+        // The user's own workload runs as `hadr compare` would run it.
+        let is_probed = !self.probes.is_empty();
+        if is_probed {
+            scenario.make_probes_back_off();
+        }
+        if is_probed || is_sparse_by_default(&scenario) {
             scenario.make_sparse();
         }
         Ok(scenario)

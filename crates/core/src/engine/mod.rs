@@ -16,7 +16,7 @@ mod effects;
 pub mod encoded_event;
 pub mod error_log;
 mod fast_forward;
-mod host;
+pub(crate) mod host;
 pub mod id;
 pub mod limits;
 pub mod meters;

@@ -32,6 +32,7 @@ use super::server_state::{Liveness, PartialOutages, ServerState};
 use super::site_clients::SiteClients;
 use super::timeline::Timeline;
 
+mod back_off;
 mod dispatch;
 mod sparse;
 
@@ -389,6 +390,9 @@ impl Session {
             }
             if self.world.now() == check_at {
                 self.probe_stores_if_due();
+                if self.scenario.do_probes_back_off() {
+                    self.pace_probes(goal);
+                }
             }
             if self.review_at <= self.world.now() {
                 self.review_steady_period();
