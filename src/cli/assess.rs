@@ -25,6 +25,7 @@ use crate::Error;
 use crate::cluster_input::{ClusterInput, inspect};
 use crate::files::guard;
 
+const DEFAULT_RUNS: u64 = 10;
 const EXAMPLE_FILES: [&str; 5] =
     ["core-site.xml", "hdfs-site.xml", "zoo.cfg", "workers", "topology.data"];
 const EXAMPLE_NOTICE: &str =
@@ -63,10 +64,10 @@ pub(super) struct AssessArgs {
     #[command(flatten)]
     pub(super) set: SetArgs,
 
-    /// Runs per failure
-    #[arg(long, value_name = "N", default_value_t = 10, help_heading = "Reproduction",
+    /// Runs per failure [default: 10, or 3 if all of those need an operator]
+    #[arg(long, value_name = "N", help_heading = "Reproduction",
           value_parser = value_parser!(u64).range(1..=1_000))]
-    runs: u64,
+    runs: Option<u64>,
 
     #[command(flatten)]
     pub(super) batch: BatchArgs,
@@ -96,7 +97,7 @@ impl AssessArgs {
         input
             .command("assess")
             .options("--set", &self.set.sets)
-            .option("--runs", self.runs)
+            .options("--runs", self.runs)
             .option("--seed", self.batch.seed)
             .args(self.targets.targets().arguments())
             .args(self.dr.words())
@@ -128,7 +129,8 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     let silent = Evaluator::new(&registry, &args.batch.cache.runs, args.batch.jobs);
     let request = Request {
         targets: args.targets.targets(),
-        seeds: args.batch.seed..args.batch.seed + args.runs,
+        seeds: args.batch.seed..args.batch.seed + args.runs.unwrap_or(DEFAULT_RUNS),
+        may_stop_early: args.runs.is_none(),
         dr: args.dr.inputs(),
         reproduce: reproduce.clone(),
     };

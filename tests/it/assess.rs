@@ -216,3 +216,17 @@ fn kafka_is_probed_beside_zookeeper() {
     let (text, result) = assess(&folder, "conf", 0);
     assert!(result["failures"].to_string().contains("kafka-produce"), "{text}");
 }
+
+#[test]
+fn a_failure_that_always_needs_an_operator_gets_three_runs() {
+    let folder = cluster(&HDFS.replace(FALLBACK, ""));
+    for (flags, stuck_runs, other_runs) in [("", 3, 10), ("--runs 4", 4, 4), ("--rpo 0", 10, 10)] {
+        let (_, text) = folder.run(&format!("assess conf {flags} --out out"));
+        let result: Value = serde_json::from_str(&folder.read("out/assessment.json")).unwrap();
+
+        let runs = |name| &failure(&result, name)["before"]["runs"];
+        assert_eq!(runs("NameNode host loss"), stuck_runs, "{flags}");
+        assert_eq!(runs("NameNode crash"), other_runs, "{flags}");
+        assert_eq!(text.contains("(from 3 runs)"), flags.is_empty(), "{text}");
+    }
+}

@@ -65,7 +65,12 @@ pub(crate) struct Search<'a> {
 }
 
 impl Search<'_> {
-    pub(crate) fn advise(&self, risks: &CheckReport, before: &[Outcome]) -> Result<Advice, Error> {
+    /// Adds runs to those of `before` that are too few to compare with the changed cluster's.
+    pub(crate) fn advise(
+        &self,
+        risks: &CheckReport,
+        before: &mut [Outcome],
+    ) -> Result<Advice, Error> {
         let open = Vec::from_iter((0..before.len()).filter(|at| self.is_open(&before[*at])));
         let mut advice = Advice { search_seeds: self.seeds(), ..Advice::default() };
         let [usual, tight] =
@@ -88,7 +93,7 @@ impl Search<'_> {
         advice.unfixed = critical.map(|finding| finding.rule.id).collect();
         let Some(revision) = revision else { return Ok(advice) };
 
-        let outcomes = [before, &advice.after];
+        let outcomes = [&*before, &advice.after];
         advice.trades = by_effect(self.failures, outcomes, new_harm);
         advice.trades.extend(revision.added_risks(risks).into_iter().map(new_risk));
         advice.side_effects =
@@ -151,7 +156,7 @@ impl Search<'_> {
     fn confirm(
         &self,
         Found { mut changes, mut all, attainable }: Found,
-        before: &[Outcome],
+        before: &mut [Outcome],
         advice: &mut Advice,
     ) -> Result<Option<Revision>, Error> {
         let misses = |outcomes: &[Outcome]| {
@@ -175,6 +180,7 @@ impl Search<'_> {
                 continue;
             }
 
+            self.complete_samples(before, &after)?;
             let is_tuned = changes.iter().any(|change| change.fixes.is_none());
             let has_gain = before.iter().zip(&after).any(|(old, new)| self.is_worse(old, new));
             let harmed = (0..after.len()).find(|at| self.veto(&before[*at], &after[*at]).is_some());
@@ -198,6 +204,20 @@ impl Search<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// A rare harm seems new if the unchanged cluster had fewer runs, so it gets the others too.
+    fn complete_samples(&self, before: &mut [Outcome], after: &[Outcome]) -> Result<(), Error> {
+        let simulator = Simulator { may_stop_early: false, ..self.simulator.clone() };
+        for ((old, new), failure) in before.iter_mut().zip(after).zip(self.failures) {
+            if old.runs < new.runs && new_harm(old, new).is_some() {
+                let (design, seeds) = (self.cluster.scenario()?, simulator.seeds.clone());
+                *old = simulator
+                    .measure("checking side effects", &design, &[failure], seeds)?
+                    .remove(0);
+            }
+        }
+        Ok(())
     }
 
     /// Why changes with this effect are not suggested. No target justifies a new loss of data.

@@ -77,6 +77,8 @@ pub struct ClusterAssessment<'a> {
 pub struct Request {
     pub targets: Targets,
     pub seeds: Range<u64>,
+    /// Whether a failure that always needs an operator may get fewer seeds.
+    pub may_stop_early: bool,
     /// `None` leaves out the DR designs.
     pub dr: Option<DrInputs>,
     /// The equivalent command line.
@@ -89,11 +91,12 @@ pub struct Request {
 /// Fails if the cluster cannot be loaded with the probes, does not suit `--dr`, or a run panics.
 pub fn assess<'a>(
     inspection: &'a Inspection,
-    Request { targets, seeds, dr, reproduce }: Request,
+    Request { targets, seeds, may_stop_early, dr, reproduce }: Request,
     evaluator: &Evaluator<'_>,
 ) -> Result<ClusterAssessment<'a>, Error> {
     let whole_cluster = &inspection.scenario;
-    let simulator = &Simulator { evaluator, whole_cluster, targets, seeds: seeds.clone() };
+    let simulator =
+        &Simulator { evaluator, whole_cluster, targets, seeds: seeds.clone(), may_stop_early };
     let cluster = Cluster::new(inspection, &evaluator.registry)?;
     let scenario = cluster.scenario()?;
     let dr = dr.map(|inputs| dr::study(&cluster, inputs, targets, simulator)).transpose()?;
@@ -105,9 +108,9 @@ pub fn assess<'a>(
     impacts.retain(|impact| impact.kind != graph::Kind::Host || !invented.contains(&impact.name));
     let mut risks = risks::ranked(&cluster, simulator)?;
     let all = Vec::from_iter(&failures);
-    let outcomes = simulator.measure("simulating failures", &scenario, &all, seeds.clone())?;
+    let mut outcomes = simulator.measure("simulating failures", &scenario, &all, seeds.clone())?;
     let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
-    let advice = search.advise(&risks, &outcomes)?;
+    let advice = search.advise(&risks, &mut outcomes)?;
 
     inspection.source.complete_findings(&mut risks);
 

@@ -26,6 +26,7 @@ pub struct Outcome {
     /// At the level and percentile of the targets.
     pub headline: RecoveryTimes,
     pub headline_median: Figure,
+    pub runs: usize,
     /// The most interruptions of one service in one run.
     pub interruptions: usize,
     /// Whether only a part of the slowest service was down, in every run.
@@ -72,6 +73,7 @@ impl Outcome {
             service_downtime: Figure::UNKNOWN,
             headline: RecoveryTimes::UNKNOWN,
             headline_median: Figure::UNKNOWN,
+            runs: 0,
             interruptions: 0,
             partial_outage: false,
             degradation: None,
@@ -112,6 +114,7 @@ impl Outcome {
             service_downtime: figures.service_downtime.tail(targets.confidence),
             headline: figures.headline,
             headline_median: figures.samples.rto.median(),
+            runs: figures.runs,
             interruptions: levels().map(|(_, level)| level.interruptions.len()).max().unwrap_or(0),
             partial_outage,
             degradation: Degraded::of(records, scale),

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::{Case, Evaluator};
+use hadr_campaign::internal::{Case, Evaluator, always_needs_operator};
 use hadr_campaign::recovery::RecoveryModel;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
@@ -16,6 +16,12 @@ use super::failures::StandardFailure;
 use super::outcome::Outcome;
 use crate::Error;
 
+/// An assumed repair of hours leaves more runs nothing to refine. The search makes do with fewer,
+/// because its result is measured again.
+const OPERATOR_RUNS: u64 = 3;
+const OPERATOR_SEARCH_RUNS: u64 = 2;
+
+#[derive(Clone)]
 pub(crate) struct Simulator<'a> {
     pub(crate) evaluator: &'a Evaluator<'a>,
     /// With all its workers, of which only a sample is simulated.
@@ -23,6 +29,8 @@ pub(crate) struct Simulator<'a> {
     pub(crate) targets: Targets,
     /// The seeds of all reported figures. The search uses others.
     pub(crate) seeds: Range<u64>,
+    /// Whether a failure that always needs an operator gets only the first seeds.
+    pub(crate) may_stop_early: bool,
 }
 
 impl Simulator<'_> {
@@ -53,7 +61,7 @@ impl Simulator<'_> {
             let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
             Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
         }));
-        self.evaluator.extend(step, &mut cases, |_| seeds.clone())?;
+        self.sample(step, &mut cases, seeds)?;
 
         let outcomes = self.evaluator.each(step, cases.len(), |at| {
             let scale = Scale::of(self.whole_cluster, design, failures[at]);
@@ -61,5 +69,19 @@ impl Simulator<'_> {
             Outcome::of(&cases[at], &self.targets, scale, notes)
         });
         Ok(outcomes?)
+    }
+
+    fn sample(&self, step: &str, cases: &mut [Case], seeds: Range<u64>) -> Result<(), Error> {
+        let count = if seeds == self.seeds { OPERATOR_RUNS } else { OPERATOR_SEARCH_RUNS };
+        let first = seeds.start..seeds.end.min(seeds.start + count);
+        self.evaluator.extend(step, cases, |_| first.clone())?;
+
+        let is_settled = Vec::from_iter(cases.iter().map(|case| {
+            // A loss of data can be rare, so its target needs every run.
+            let has_rpo_target = self.targets.rpo(case.model.class()).is_some();
+            self.may_stop_early && !has_rpo_target && always_needs_operator(case)
+        }));
+        let seeds_of = |at: usize| if is_settled[at] { first.clone() } else { seeds.clone() };
+        Ok(self.evaluator.extend(step, cases, seeds_of)?)
     }
 }

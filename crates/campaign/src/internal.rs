@@ -6,7 +6,9 @@ use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
 
 pub use crate::assessment::evaluate::{Assessed, assess_study};
-pub use crate::assessment::figures::{CellFigures, RecoveryTimes, full_recovery_miss, is_loss};
+pub use crate::assessment::figures::{
+    CellFigures, RecoveryTimes, always_needs_operator, full_recovery_miss, is_loss,
+};
 pub use crate::assessment::sampling::{BATCH, add_runs, next_run_count};
 pub use crate::assessment::slowness::slow_until_repair;
 pub use crate::assessment::untested::{add_untested_services, untested_systems};

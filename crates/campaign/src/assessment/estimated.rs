@@ -97,6 +97,11 @@ impl<'a> Estimated<'a> {
         self.0.iter().map(|run| run.record)
     }
 
+    /// Each run, with the estimates of its services.
+    pub(super) fn runs(&self) -> impl Iterator<Item = (&'a Record, &[Estimate])> {
+        self.0.iter().map(|run| (run.record, &run.estimates[..]))
+    }
+
     pub(super) fn estimates(&self) -> impl Iterator<Item = &Estimate> {
         self.0.iter().flat_map(|run| &run.estimates)
     }

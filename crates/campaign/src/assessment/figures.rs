@@ -187,3 +187,13 @@ pub fn full_recovery_miss(case: &Case, targets: &Targets) -> Option<Figure> {
     let strict = sample(true);
     (!is_met(&strict) && is_met(&sample(false))).then(|| strict.tail(targets.confidence))
 }
+
+/// Whether some service stayed down until an operator acted, in every run.
+pub fn always_needs_operator(case: &Case) -> bool {
+    let estimated = Estimated::new(case, &case.model, false);
+    let needing = estimated.runs().filter(|(record, estimates)| {
+        estimates.iter().any(|estimate| has_computed_phase(&estimate.rto_phases))
+            || case.model.has_failed_repair(record)
+    });
+    needing.count() == case.runs.count()
+}

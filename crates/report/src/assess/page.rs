@@ -47,7 +47,7 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
         "statistic": wording::statistic(assessment),
         "level": level(&assessment.targets),
         "failures": failures(assessment),
-        "repair_note": wording::REPAIR_NOTE,
+        "repair_note": wording::repair_note(assessment),
         "changes": advice.changes,
         "no_changes": wording::no_changes(assessment),
         "remaining": wording::remaining(assessment),

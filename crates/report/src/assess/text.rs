@@ -217,7 +217,7 @@ impl Screen<'_> {
         self.table(&rows);
         self.line(Some(Ink::Faint), &level(targets));
         if outcomes.iter().chain(&advice.after).any(wording::is_repair_assumed) {
-            self.line(Some(Ink::Faint), &format!("  {}", wording::REPAIR_NOTE));
+            self.line(Some(Ink::Faint), &format!("  {}", wording::repair_note(self.assessment)));
         }
         self.failure_notes();
     }

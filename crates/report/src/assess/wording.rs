@@ -17,7 +17,7 @@ use crate::evidence::Evidence;
 use crate::format::group_by;
 use crate::service_level::share_text;
 
-pub(super) const REPAIR_NOTE: &str =
+const REPAIR_NOTE: &str =
     "* down until an operator acts; the repair time is assumed, and RPO 0 assumes intact disks";
 
 pub(super) fn counted(count: usize, one: &str, many: &str) -> String {
@@ -270,6 +270,19 @@ pub(super) fn statistic(assessment: &ClusterAssessment<'_>) -> String {
         1 => "1 run each".to_string(),
         runs @ ..10 => format!("median and worst of {runs} runs"),
         runs => format!("median and 90th percentile of {runs} runs"),
+    }
+}
+
+/// Explains the mark of [`rto`], and gives the run count of marked failures if it is lower.
+pub(super) fn repair_note(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { outcomes, advice, seeds, .. } = assessment;
+    let marked = outcomes.iter().chain(&advice.after).filter(|outcome| outcome.needs_operator());
+    match marked.map(|outcome| outcome.runs as u64).min() {
+        Some(runs) if runs < seeds.end - seeds.start => format!(
+            "* down until an operator acts (from {runs} runs); assumes the repair time, and \
+             intact disks for RPO 0"
+        ),
+        Some(_) | None => REPAIR_NOTE.to_owned(),
     }
 }
 
