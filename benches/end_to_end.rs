@@ -14,12 +14,26 @@ use std::process::{Command, Stdio};
 
 const HADR: &str = env!("CARGO_BIN_EXE_hadr");
 
-const PARTS: [(&str, fn()); 5] = [
+const PARTS: [(&str, fn()); 6] = [
+    ("jobs", jobs),
     ("overview", || comparison("overview", "10")),
     ("matrix", || comparison("whole", "1")),
     ("precision", precision),
     ("memory", memory),
     ("failovers", failovers),
+];
+
+/// The commands for which users wait longest, with their default options.
+const JOBS: [&str; 5] = [
+    concat!("assess ", env!("CARGO_MANIFEST_DIR"), "/tests/data/exports/deployment.json"),
+    concat!(
+        "assess ",
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/data/exports/deployment-all-services.json"
+    ),
+    "plan",
+    "compare overview",
+    "compare platform",
 ];
 
 /// One failover of each system, below `builtin/cases`.
@@ -91,6 +105,25 @@ fn comparison(family: &str, runs: &str) {
         print_ratio(&command, "s of CPU", first.cpu_s, old.join().expect("it ran").cpu_s);
         print_ratio("  again, with other prices", "s elapsed", repeat.elapsed_s, first.elapsed_s);
     });
+}
+
+/// Without a baseline, there is no ratio to print.
+fn jobs() {
+    let baseline = std::env::var_os("HADR_BASELINE");
+    let baseline = baseline.map(|path| std::path::absolute(path).expect("a path"));
+    for job in JOBS {
+        let (command, name) = (format!("{job} --jobs 2"), job.rsplit('/').next().unwrap_or(job));
+        let Cost { elapsed_s, cpu_s, peak_mb } = cost(HADR, &command);
+        println!("{name:<44} {cpu_s:>7.2} s of CPU, {elapsed_s:.0} s elapsed, {peak_mb:.0} MB");
+        if let Some(baseline) = &baseline {
+            print_ratio(
+                "  against the baseline",
+                "s of CPU",
+                cpu_s,
+                cost(baseline, &command).cpu_s,
+            );
+        }
+    }
 }
 
 fn precision() {
