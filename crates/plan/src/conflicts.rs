@@ -248,12 +248,11 @@ fn synchronous_latency(search: &Search<'_>, members: &[Member]) -> Option<Cause>
     let round_trip = one_way_latency(km).times(2);
     let is_near =
         members.iter().any(|(_, target, limit)| target.class.is_none() && round_trip < *limit);
-    Some(
-        match search.constraints.about(shape, Evidence::Firm).write_latency().filter(|_| is_near) {
-            Some(p99) => Cause::SimulatedLatency { site, km, p99_s: Seconds(p99) },
-            None => Cause::SynchronousLatency { site, km, round_trip_s: Seconds(round_trip) },
-        },
-    )
+    let simulated = search.constraints.about(shape, Evidence::Firm).write_latency();
+    Some(match simulated.filter(|_| is_near) {
+        Some(p99) => Cause::SimulatedLatency { site, km, p99_s: Seconds(p99) },
+        None => Cause::SynchronousLatency { site, km, round_trip_s: Seconds(round_trip) },
+    })
 }
 
 fn computed_cause(estate: &Estate, members: &[Member]) -> Cause {

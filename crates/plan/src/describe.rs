@@ -6,7 +6,7 @@ use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::internal::whole;
 use hadr_campaign::recovery::Seconds;
 
-use crate::arithmetic::first_copy_time;
+use crate::arithmetic::{Deployment, first_copy_time};
 use crate::choice::{RemoteBackups, Resumption};
 use crate::conflicts::limit;
 use crate::design::System;
@@ -160,11 +160,11 @@ fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
 
 fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
     let (part, passed) = (&answer.finalist.parts[at], &answer.results[at]);
-    let (deployment, choice, application) =
-        (&part.deployment, part.deployment.choice, part.deployment.application);
+    let deployment = &part.deployment;
+    let Deployment { choice, application, .. } = *deployment;
     let site = |site: Option<usize>| site.map(|site| deployment.estate.sites[site].name.clone());
-    let (remote, has_files) =
-        (site(deployment.setup.remote), application.systems.has(System::Hdfs));
+    let remote = site(deployment.setup.remote);
+    let has_files = application.systems.has(System::Hdfs);
     let backup = |site, interval, is_immutable| BackupPlan {
         site,
         interval_s: Seconds(interval),
