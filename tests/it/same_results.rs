@@ -122,7 +122,9 @@ fn assert_assessment_agrees(folder: &Folder, assessment: &Value) {
 #[test]
 fn plan_and_assess_agree_with_compare() {
     let folder = Folder::new();
-    folder.file("server.properties", super::kafka::SERVER);
+    // ZooKeeper shortens this timeout, which gives a note on the design itself.
+    let server = format!("{}zookeeper.session.timeout.ms=90000\n", super::kafka::SERVER);
+    folder.file("server.properties", &server);
     folder.file("estate.toml", ESTATE);
     let plan = json(&folder, "plan estate.toml --runs 2 --out plan", "plan/plan.json");
     assert_plan_agrees(&folder, &plan);
@@ -215,8 +217,7 @@ fn a_verdict_that_full_recovery_would_change_gets_a_note() {
     );
     let loss = r#"[[fault]]
         kind = "power-loss"
-        target = "datanode"
-        pick = "first"
+        target = "busiest-datanode"
         at = "10s"
         until = "never""#;
     folder.file("loss.toml", loss);

@@ -59,7 +59,7 @@ fn shared_and_resumed_runs_equal_runs_from_the_start() {
         lasting("power-loss", "active-namenode"),
         lasting("power-loss", "nn1"),
         lasting("power-loss", "nn2"),
-        lasting("stop", "zookeeper"),
+        lasting("stop", "journalnode"),
         [lasting("kill", "nn1"), lasting("kill", "nn2")].join(","),
     ];
     // The short horizon is lengthened first, and the long one goes straight to the repairs.
