@@ -5,6 +5,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, Role};
+use hadr_core::internal::status_scrape::scrape_status;
 use hadr_core::model::Population;
 
 use crate::Report;
@@ -56,6 +57,6 @@ pub trait View {
 
     /// Empty unless the process is running.
     fn reports(&self, process: ProcessId) -> Vec<Report> {
-        self.world().scrape(process).iter().flatten().filter_map(Report::read).collect()
+        scrape_status(self.world(), process).iter().flatten().filter_map(Report::read).collect()
     }
 }

@@ -73,6 +73,8 @@ pub struct Scrape {
     meters: Arc<Meters>,
     waiting: Vec<usize>,
     samples: Vec<Sample>,
+    /// Whether the reader keeps only the status reports among the samples.
+    pub(crate) is_status_only: bool,
 }
 
 impl Scrape {
@@ -122,6 +124,14 @@ impl World {
 
     /// The metrics of a process. `None` if it is dead or paused, or its host is unplugged.
     pub fn scrape(&self, process: ProcessId) -> Option<Vec<Sample>> {
+        self.collect_samples(process, false)
+    }
+
+    pub(crate) fn collect_samples(
+        &self,
+        process: ProcessId,
+        is_status_only: bool,
+    ) -> Option<Vec<Sample>> {
         let state = &self.core.processes[process.index()];
         let host = state.host.index();
         if !self.is_alive(process)
@@ -135,7 +145,8 @@ impl World {
         let mut meters = kept.cloned().unwrap_or(Meters::new(now));
         meters.now = now;
         let waiting = state.resources.iter().map(ResourceState::waiting).collect();
-        let mut scrape = Scrape { meters: Arc::new(meters), waiting, samples: Vec::new() };
+        let mut scrape =
+            Scrape { meters: Arc::new(meters), waiting, samples: Vec::new(), is_status_only };
         self.processes[process.index()].as_ref()?.export_metrics(&mut scrape);
         Some(scrape.samples)
     }

@@ -4,6 +4,7 @@ pub mod port_check;
 pub mod programs;
 pub mod restart;
 pub mod serving_site;
+pub mod status_scrape;
 
 pub use crate::engine::ctx::true_time::true_time;
 pub use crate::engine::host::set_think_time_min;

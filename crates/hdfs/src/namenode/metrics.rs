@@ -2,6 +2,7 @@
 
 use hadr_core::engine::meters::{MeterKey, Meters};
 use hadr_core::engine::metrics::{Metric, Scrape};
+use hadr_core::internal::status_scrape::is_status_only;
 use hadr_status::Report;
 
 use super::NameNode;
@@ -73,10 +74,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             .or(self.safe_mode.report(unreported))
             .iter()
             .for_each(|report| report.export(scrape));
-        self.scrape_namesystem(scrape);
-        self.scrape_activity(scrape);
+        // The block metrics walk every block that lacks a replica, which is too slow for a probe.
+        if !is_status_only(scrape) {
+            self.scrape_namesystem(scrape);
+            self.scrape_activity(scrape);
+            if let Some(blocks) = &self.blocks {
+                blocks.scrape(self.namespace.blocks(), scrape);
+            }
+        }
         if let Some(blocks) = &self.blocks {
-            blocks.scrape(self.namespace.blocks(), scrape);
+            blocks.export_locations(self.namespace.blocks(), scrape);
         }
         if let Some(shared) = &self.journals.shared {
             shared.export_metrics(scrape);

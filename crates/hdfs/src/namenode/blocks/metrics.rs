@@ -55,7 +55,6 @@ impl Blocks {
             ),
         ];
         scrape.add_all(None, &samples);
-        self.export_locations(stored, scrape);
     }
 
     /// The process IDs of the DataNodes that have sent no block report.
@@ -68,16 +67,22 @@ impl Blocks {
     }
 
     /// Reports where the blocks written during the run are.
-    fn export_locations(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
+    pub(in crate::namenode) fn export_locations(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
         let mut counts = BTreeMap::<Vec<u32>, u64>::new();
+        // A long run writes thousands of blocks to a few pipelines, so the buffers are reused.
+        let (mut nodes, mut holders) = (Vec::new(), Vec::new());
         for (id, block) in stored.all().filter(|(_, it)| LAST_RESERVED_STAMP < it.generation) {
-            let nodes = self.manager.expected_locations(id).into_iter();
-            let holders = nodes.map(|node| self.setup.datanodes[node.index()].0.0).collect();
-            if block.complete {
-                *counts.entry(holders).or_default() += u64::from(block.blocks);
-            } else {
+            self.manager.list_expected_locations(id, &mut nodes);
+            holders.clear();
+            holders.extend(nodes.iter().map(|node| self.setup.datanodes[node.index()].0.0));
+            if !block.complete {
+                let holders = holders.clone();
                 Report::OpenBlock { id: id.0, generation: block.generation, holders }
                     .export(scrape);
+            } else if let Some(count) = counts.get_mut(&holders) {
+                *count += u64::from(block.blocks);
+            } else {
+                counts.insert(holders.clone(), u64::from(block.blocks));
             }
         }
         for (holders, count) in counts {

@@ -20,12 +20,19 @@ impl BlockManager {
 
     /// `getExpectedStorageLocations`.
     pub(crate) fn expected_locations(&self, block: BlockId) -> Vec<DatanodeId> {
+        let mut nodes = Vec::new();
+        self.list_expected_locations(block, &mut nodes);
+        nodes
+    }
+
+    /// Replaces the contents of `nodes` with the [expected locations](Self::expected_locations).
+    pub(crate) fn list_expected_locations(&self, block: BlockId, nodes: &mut Vec<DatanodeId>) {
         let committed = self.committed.get(&block).map(|committed| &committed.expected);
         let pipeline = self.writing.get(&block).into_iter().chain(committed).flatten().copied();
-        let mut nodes = Vec::from_iter(pipeline.chain(self.live(block)));
+        nodes.clear();
+        nodes.extend(pipeline.chain(self.live(block)));
         nodes.sort_unstable();
         nodes.dedup();
-        nodes
     }
 
     /// Orders the DataNode with the latest heartbeat to recover a block. Returns false if no holder
