@@ -6,9 +6,10 @@ use hadr_core::engine::world::World;
 use hadr_core::model::{CommandSpec, Population};
 
 use super::api::{DatabaseCommand, DatabaseConsole};
+use super::group_reboot::{MySqlShell, RebootRequest};
 use super::system::{BACKUP, DATABASE};
 
-pub(super) const COMMANDS: [CommandSpec; 6] = [
+pub(super) const COMMANDS: [CommandSpec; 7] = [
     CommandSpec {
         name: "database-promote",
         meaning: "DATABASE: applies the transactions it has received, then accepts writes",
@@ -43,6 +44,23 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
             command(world, population, arguments, DatabaseCommand::ForceMembers)
+        },
+    },
+    CommandSpec {
+        name: "database-reboot-group",
+        meaning: "makes a replication group form again after the next restart of all its members, \
+                  from the one with the latest log; has no effect on other databases",
+        aimed: false,
+        tried: (DATABASE, &[]),
+        give: |world, population, arguments| {
+            if !arguments.is_empty() {
+                return Err("expected no arguments".to_string());
+            }
+            for server in population.of_role(DATABASE) {
+                world.command::<MySqlShell>(server.process, RebootRequest);
+            }
+            // The built-in restores issue it in every design, including those without a database.
+            Ok(true)
         },
     },
     CommandSpec {

@@ -17,6 +17,7 @@ use hadr_core::mutation;
 
 use super::api::{Reply, SqlError, Transaction};
 use super::commit::{Changes, PendingCommit};
+use super::group_reboot::Reboot;
 use super::keys;
 use super::server::{BINLOG, FORCED, GROUP_JOIN, GROUP_TICK, Node};
 use super::system::{EXPELLED, VIEW};
@@ -101,6 +102,8 @@ pub(super) struct Group {
     /// Local transactions awaiting a decision, in proposal order.
     ordered: VecDeque<PendingCommit>,
     checks: ActionChecks,
+    /// From a start for which an operator has requested a reboot, until the first view.
+    reboot: Option<Reboot>,
 }
 
 impl Node {
@@ -133,12 +136,25 @@ impl Node {
             inbound: Vec::new(),
             ordered: VecDeque::new(),
             checks,
+            reboot: Reboot::load(ctx),
         });
         ctx.arm(TICK_PERIOD, Tag::new(GROUP_TICK));
         if server == 0 && ctx.starts() == 1 {
             self.bootstrap_group(ctx);
         } else {
             self.try_join(ctx);
+            self.reboot_if_seed(server, (self.received(), self.term_received(ctx)), ctx);
+        }
+    }
+
+    /// Notes that `server` is in no group and that its log ends at `last`. Bootstraps the group if
+    /// that completes the conditions for a reboot from this server.
+    fn reboot_if_seed(&mut self, server: u32, last: (u64, u64), ctx: &mut Ctx<'_>) {
+        let members = self.settings().servers.len();
+        let Some(Group { reboot: Some(reboot), member, .. }) = &mut self.group else { return };
+        reboot.on_offline_member(server, last);
+        if reboot.seed(members) == Some(member.name().server) {
+            self.bootstrap_group(ctx);
         }
     }
 
@@ -264,7 +280,11 @@ impl Node {
             }
             ConnEvent::Message(slot) => {
                 let Envelope { from, to, last, message } = ctx.take::<XCom>(slot);
-                let is_refused = matches!(message, Message::Join(..))
+                let is_join = matches!(message, Message::Join(..));
+                if is_join {
+                    self.reboot_if_seed(from.server, last, ctx);
+                }
+                let is_refused = is_join
                     && mutation!("rdbms/admit-errant-member", self.is_errant(last, ctx), false);
                 let Some(group) = self.group.as_mut().filter(|_| !is_refused) else { return };
                 if to.life == 0 || to == group.member.name() {
@@ -359,6 +379,9 @@ impl Node {
             let primary = settings.servers[view.primary.server as usize].0.into();
             let fields = [view.members.len() as u64, primary, 0, 0];
             ctx.record(HistoryEvent::Noted { name: VIEW.event_name(), fields });
+            if self.group.as_mut().and_then(|group| group.reboot.take()).is_some() {
+                Reboot::finish(ctx);
+            }
         }
         if me == Some(view.primary) {
             self.promote(ctx);

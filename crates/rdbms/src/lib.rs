@@ -16,6 +16,7 @@ mod connection_limit;
 #[doc(hidden)]
 pub mod existing_data;
 mod group;
+mod group_reboot;
 mod instances;
 pub mod internal;
 pub mod jdbc;

@@ -28,6 +28,7 @@ use super::binlog::Binlog;
 use super::commit::Commits;
 use super::connection_limit::ConnectionLimit;
 use super::group::{Group, GroupSettings};
+use super::group_reboot::{MySqlShell, Reboot};
 use super::postgres::{Postgres, PostgresSettings};
 use super::recovery::{self, Recovery};
 use super::replica::Replica;
@@ -340,6 +341,12 @@ impl Node {
             Input::Admin(slot) if ctx.is::<Inspection>(slot) => {
                 ctx.discard(slot);
                 self.record_state(ctx);
+            }
+            Input::Admin(slot) if ctx.is::<MySqlShell>(slot) => {
+                ctx.discard(slot);
+                if self.group.is_some() {
+                    Reboot::request(ctx);
+                }
             }
             Input::Admin(slot) => match ctx.take::<DatabaseConsole>(slot) {
                 DatabaseCommand::Promote => self.promote(ctx),

@@ -64,6 +64,19 @@ fn every_system_needs_a_backup_to_survive_ransomware() {
 }
 
 #[test]
+fn restore_reboots_a_replication_group() {
+    let group = "include = 'builtin/architectures/database/mysql-group-replication.toml'\n";
+    let vault = "[[backup]]\nsite = 'off-site'\ninterval = '1d'\nretention = '30d'\n";
+    let design = format!("{group}{DATA}{vault}{IMMUTABLE}\n");
+    let disasters = ["ransomware", "admin-mistake", "late-corruption"].map(disaster);
+    for disaster in disasters {
+        let cell = Case::new([design.clone(), disaster], 0).assess(|it| it).cells.remove(0);
+        // No manual restart or forced start is assumed on top of the operators' own steps.
+        assert_eq!(computed(&cell), ["restore"], "{cell:?}");
+    }
+}
+
+#[test]
 fn corruption_needs_a_copy_that_is_kept_for_longer_than_the_delay() {
     let more = "config.hdfs.hadr.snapshot-policy.kept = 61\n";
     let design = design(HDFS, SingleSite) + DATA + SNAPSHOTS + more + &backup("remote", "");
