@@ -260,13 +260,25 @@ impl Replicas {
 
     /// Builds the full block report for a block pool.
     pub(super) fn report(&self, pool: u32) -> Vec<Reported> {
-        let all = self.finalized.keys().chain(self.open.keys()).chain(self.left_open.keys());
-        let all = all.chain(self.streams.replicas.keys());
-        let all: OrdSet<PoolBlock> = all.filter(|block| block.pool == pool).copied().collect();
-        let reported = |block: PoolBlock| {
-            let (generation, state) = self.state_of(block)?;
-            Some(Reported { copy: Allocated { block: block.block, generation }, state })
+        let reported = |block: PoolBlock, (generation, state)| Reported {
+            copy: Allocated { block: block.block, generation },
+            state,
         };
-        all.into_iter().filter_map(reported).collect()
+        let others = self.open.keys().chain(self.left_open.keys());
+        let others = others.chain(self.streams.replicas.keys()).copied();
+        let others = OrdSet::from_iter(others.filter(|block| block.pool == pool));
+
+        // Most replicas are only finalized, and need no lookup of their state.
+        let finalized = self.finalized.iter();
+        let finalized =
+            finalized.filter(|(block, _)| block.pool == pool && !others.contains(block));
+        let mut report = Vec::from_iter(finalized.map(|(block, (replica, _))| {
+            reported(*block, (replica.generation, ReplicaState::Finalized))
+        }));
+        report.extend(
+            others.iter().filter_map(|block| Some(reported(*block, self.state_of(*block)?))),
+        );
+        report.sort_by_key(|replica| replica.copy.block);
+        report
     }
 }

@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use super::blocks::stored::BlockId;
+
 /// A chunk that exceeds this size is split after the new entry.
 const CHUNK_ENTRIES_MAX: usize = 256;
 /// Length of the chunk prefix that is searched first.
@@ -129,6 +131,18 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
     }
 }
 
+impl<V: Clone> SharedMap<BlockId, V> {
+    /// Like [`Self::get`], but faster, because most block IDs are consecutive.
+    pub(crate) fn get_block(&self, id: BlockId) -> Option<&V> {
+        let (first, chunk) = self.chunks.get(self.chunk_of(id))?;
+        let index_without_gaps = usize::try_from(id.0.checked_sub(first.0)?).ok();
+        match index_without_gaps.and_then(|index| chunk.get(index)) {
+            Some((found, value)) if *found == id => Some(value),
+            Some(_) | None => Self::search_chunk(chunk, id).ok().map(|index| &chunk[index].1),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
@@ -163,6 +177,20 @@ mod tests {
                     prop_assert_eq!(seen, wanted);
                 }
             }
+        }
+    }
+
+    #[test]
+    fn finds_blocks_with_and_without_gaps() {
+        let is_stored =
+            |id: u64| (10..600).contains(&id) || (600..2_000).contains(&id) && id % 7 < 5;
+        let mut map = SharedMap::default();
+        assert_eq!(map.get_block(BlockId(0)), None);
+        for id in (0..2_000).filter(|id| is_stored(*id)) {
+            map.insert(BlockId(id), id);
+        }
+        for id in (0..2_100).chain([u64::MAX]) {
+            assert_eq!(map.get_block(BlockId(id)), is_stored(id).then_some(&id));
         }
     }
 

@@ -235,7 +235,7 @@ impl BlockManager {
             {
                 continue;
             }
-            let known = self.replicas.get(copy.block).into_iter().flatten();
+            let known = self.replicas.get_block(copy.block).into_iter().flatten();
             let mut known = known.filter(|known| known.at == at && known.state != State::Corrupt);
             recount.copies += 1;
             recount.counted += u64::from(known.next().is_some());
@@ -285,7 +285,7 @@ impl BlockManager {
                 )
         };
         // Check first, because mutation copies data shared between forked runs.
-        if self.replicas.get(id).is_some_and(|all| all.iter().any(is_stale)) {
+        if self.replicas.get_block(id).is_some_and(|all| all.iter().any(is_stale)) {
             self.replicas
                 .get_mut(id)
                 .expect("the block has replicas")
@@ -377,7 +377,7 @@ impl BlockManager {
     }
 
     fn state_at(&self, id: BlockId, at: DatanodeId) -> Option<State> {
-        let mut known = self.replicas.get(id).into_iter().flatten();
+        let mut known = self.replicas.get_block(id).into_iter().flatten();
         known.find(|known| known.at == at).map(|known| known.state)
     }
 
@@ -409,7 +409,7 @@ impl BlockManager {
     fn mark_corrupt(&mut self, at: DatanodeId, copy: Allocated, stored: &StoredBlocks) {
         let Some(block) = stored.get(copy.block) else { return };
         self.set(copy.block, Replica { at, state: State::Corrupt, generation: copy.generation });
-        let all = self.replicas.get(copy.block).map_or(0, Vec::len);
+        let all = self.replicas.get_block(copy.block).map_or(0, Vec::len);
         let (live, wanted) = (self.live(copy.block).count(), usize::from(block.replication));
         let is_old = copy.generation < block.generation;
         if 0 < live && (wanted <= live || wanted < all || is_old) {
@@ -454,14 +454,14 @@ impl BlockManager {
 
     /// The DataNodes with a live replica.
     pub fn live(&self, id: BlockId) -> impl Iterator<Item = DatanodeId> {
-        let replicas = self.replicas.get(id).into_iter().flatten();
+        let replicas = self.replicas.get_block(id).into_iter().flatten();
         replicas.filter(|replica| replica.state == State::Live).map(|replica| replica.at)
     }
 
     /// `createLocatedBlock`: the locations given to a reader. Corrupt replicas are listed only if
     /// there are no others.
     pub fn locations(&self, id: BlockId) -> Vec<DatanodeId> {
-        let all = self.replicas.get(id).map_or(&[][..], Vec::as_slice);
+        let all = self.replicas.get_block(id).map_or(&[][..], Vec::as_slice);
         let is_good = |replica: &&Replica| replica.state != State::Corrupt;
         let has_good = all.iter().any(|replica| is_good(&replica));
         let shown = all.iter().filter(|replica| !has_good || is_good(replica));

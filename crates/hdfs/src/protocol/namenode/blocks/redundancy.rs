@@ -325,7 +325,8 @@ impl BlockManager {
         let nth = usize::try_from(draw(sources as u64)).expect("the index is in range");
         let source = self.live(id).filter(free).nth(nth).expect("the index is in range");
         let pending = self.redundancy.pending(id);
-        let holders = self.replicas.get(id).into_iter().flatten().map(|replica| replica.at.index());
+        let holders =
+            self.replicas.get_block(id).into_iter().flatten().map(|replica| replica.at.index());
         let holders: Vec<usize> = holders.collect();
         let writer = self.datanodes.sites[source.index()].place;
         let target = self.datanodes.choose((holders, 1, writer), pending, now, draw);

@@ -85,7 +85,7 @@ impl StoredBlocks {
     }
 
     pub fn get(&self, id: BlockId) -> Option<&StoredBlock> {
-        self.blocks.get(id)
+        self.blocks.get_block(id)
     }
 
     /// All blocks, ordered by id.
