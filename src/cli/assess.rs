@@ -7,6 +7,7 @@ use hadr_assess::{ClusterAssessment, Request, assess, config_files};
 use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
+use hadr_report::ci::TestResult;
 use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 use hadr_report::versions::Versions;
@@ -16,10 +17,11 @@ use super::assess_dr::DrArgs;
 use super::campaign::{BatchArgs, step_bar};
 use super::check::outer_file;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print, print_stderr};
+use super::common::{Format, OutputArgs, SetArgs};
 use super::compare_targets::{RecoveryTargetArgs, warn_about_full_recovery};
 use super::import::UpstreamArgs;
 use super::outputs::Outputs;
+use super::provisional::{Answer, Provisional};
 use super::{Failure, Outcome};
 use crate::Error;
 use crate::cluster_input::{ClusterInput, inspect};
@@ -36,7 +38,7 @@ Exit status, for the cluster without the suggested changes:
   0    no critical risk, and any targets are met, at least provisionally
   1    a critical risk, or a missed target (with --dr, also if no design meets the targets)
   2    invalid arguments or input
-  3    inconclusive: a result is unknown, or a service was not tested
+  3    inconclusive: a result is unknown, a service was not tested, or the run was interrupted
   101  internal error (a bug in hadr)";
 
 /// Assess a cluster from its configuration files and suggest changes
@@ -126,6 +128,7 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
 
     let (bar, progress) = step_bar(args.output.style.quiet);
+    let provisional = Provisional::start(bar);
     let silent = Evaluator::new(&registry, &args.batch.cache.runs, args.batch.jobs);
     let request = Request {
         targets: args.targets.targets(),
@@ -134,27 +137,19 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         dr: args.dr.inputs(),
         reproduce: reproduce.clone(),
     };
-    let assessed = assess(&inspection, request, &Evaluator { progress: &progress, ..silent });
+    let render = |assessment: &ClusterAssessment<'_>| {
+        answer(args, assessment, &title, is_example, &registry)
+    };
+    let on_interim = |interim: &ClusterAssessment<'_>| {
+        provisional.update(&text::headline(interim), render(interim));
+    };
+    let evaluator = Evaluator { progress: &progress, ..silent };
+    let assessed = assess(&inspection, request, &evaluator, &on_interim);
     let assessed = assessed.map_err(|error| Error::of_assessment(error, &reproduce).into());
-    bar.finish_and_clear();
+    provisional.finish();
     let assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
 
-    let mut document = json::document(&assessment, &title);
-    Versions::current(&registry).write_to(&mut document);
-    let contents = [page::page(&assessment, &title), pretty(&document), dot::dot(&assessment)];
-    let changes = assessment.advice.fragments.iter().map(|one| (one.path.into(), one.text.clone()));
-    let files = FILES.map(String::from).into_iter().zip(contents).chain(changes);
-    args.outputs().write_result(&Vec::from_iter(files))?;
-    report_to_ci(args, &assessment)?;
-    if args.output.format == Format::Json {
-        print(&pretty(&document));
-    } else {
-        if is_example {
-            args.output.print(EXAMPLE_NOTICE);
-        }
-        let options = TextOptions { paint: args.output.paint(), details: args.details };
-        args.output.print(&text::screen(&assessment, &args.out, options));
-    }
+    render(&assessment).deliver()?;
     if args.output.format == Format::Json || args.output.style.quiet {
         warn_about_full_recovery(&assessment.notes, usize::MAX);
     }
@@ -165,7 +160,35 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
 }
 
-fn report_to_ci(args: &AssessArgs, assessment: &ClusterAssessment<'_>) -> Outcome {
+fn answer(
+    args: &AssessArgs,
+    assessment: &ClusterAssessment<'_>,
+    title: &str,
+    is_example: bool,
+    registry: &Registry,
+) -> Answer {
+    let mut document = json::document(assessment, title);
+    Versions::current(registry).write_to(&mut document);
+    let contents = [page::page(assessment, title), pretty(&document), dot::dot(assessment)];
+    let changes = assessment.advice.fragments.iter().map(|one| (one.path.into(), one.text.clone()));
+    let files = FILES.map(String::from).into_iter().zip(contents).chain(changes).collect();
+
+    let is_quiet = args.output.style.quiet;
+    let stdout = match args.output.format {
+        Format::Json => Some(pretty(&document)),
+        Format::Text if is_quiet => None,
+        Format::Text => {
+            let options = TextOptions { paint: args.output.paint(), details: args.details };
+            let screen = text::screen(assessment, &args.out, options);
+            Some(if is_example { format!("{EXAMPLE_NOTICE}\n{screen}") } else { screen })
+        }
+    };
+    let (results, sarif) = ci_results(assessment);
+    Answer { outputs: args.outputs(), files, ci: args.ci.clone(), results, sarif, stdout, is_quiet }
+}
+
+/// The test results and the SARIF log, with every risk located in a file on disk.
+fn ci_results(assessment: &ClusterAssessment<'_>) -> (Vec<TestResult>, serde_json::Value) {
     let source = &assessment.inspection.source;
     let first = source.import.as_ref().and_then(|import| import.used.first());
     let first = outer_file(first.unwrap_or(&source.path));
@@ -174,10 +197,5 @@ fn report_to_ci(args: &AssessArgs, assessment: &ClusterAssessment<'_>) -> Outcom
         let top = SourceSpan { file: first.to_string(), line: 1, column: 1, width: 1 };
         risk.at = risk.at.take().filter(|at| Path::new(&at.file).is_file()).or(Some(top));
     }
-    let (results, sarif) = ci::results(assessment, &risks, first);
-    if args.output.style.quiet {
-        let failed = results.iter().filter(|result| result.property.is_some());
-        failed.for_each(|result| print_stderr(&result.claim));
-    }
-    args.ci.report_with_sarif(&results, &sarif)
+    ci::results(assessment, &risks, first)
 }

@@ -98,22 +98,30 @@ pub(super) fn announce_resume(runs: usize) {
     }
 }
 
-/// The flag that Ctrl-C sets. A second Ctrl-C exits the program, except within one second, because
-/// `timeout` sends its signal twice.
+/// Calls `action` on the first Ctrl-C. A second Ctrl-C exits the program, except within one second,
+/// because `timeout` sends its signal twice. It is handled only after `action` has returned.
+pub(super) fn on_interrupt(action: impl Fn() + Send + 'static) {
+    let mut debounce = None::<Deadline>;
+    // If a handler is already installed, leave it in place.
+    let _ignored = ctrlc::set_handler(move || match &debounce {
+        Some(debounce) if debounce.is_expired() => std::process::exit(130),
+        Some(_) => {}
+        None => {
+            debounce = Some(Deadline::after(Some(SimDuration::from_secs(1))));
+            action();
+        }
+    });
+}
+
+/// The flag that Ctrl-C sets.
 pub(super) fn interrupt_flag() -> Arc<AtomicBool> {
     static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
     let stop = STOP.get_or_init(|| {
         let stop = Arc::new(AtomicBool::new(false));
-        let (flag, mut debounce) = (stop.clone(), None::<Deadline>);
-        // If a handler is already installed, leave it in place.
-        let _ignored = ctrlc::set_handler(move || match &debounce {
-            Some(debounce) if debounce.is_expired() => std::process::exit(130),
-            Some(_) => {}
-            None => {
-                debounce = Some(Deadline::after(Some(SimDuration::from_secs(1))));
-                flag.store(true, Ordering::Relaxed);
-                print_stderr("finishing the runs in progress; press Ctrl-C again to quit now");
-            }
+        let flag = stop.clone();
+        on_interrupt(move || {
+            flag.store(true, Ordering::Relaxed);
+            print_stderr("finishing the runs in progress; press Ctrl-C again to quit now");
         });
         stop
     });
@@ -127,7 +135,9 @@ pub(super) fn was_interrupted() -> bool {
 /// A bar for work in several steps, and the function that shows a step's name, progress and total.
 pub(super) fn step_bar(quiet: bool) -> (ProgressBar, impl Fn(&str, usize, usize) + Send + Sync) {
     let bar = progress_bar(0, quiet);
-    if let Ok(style) = ProgressStyle::with_template("{msg:24} {bar:30} {pos}/{len}, {elapsed}") {
+    // The prefix holds whole lines above the bar.
+    let style = "{prefix}{msg:24} {bar:30} {pos}/{len}, {elapsed}";
+    if let Ok(style) = ProgressStyle::with_template(style) {
         bar.set_style(style);
     }
     (bar.clone(), move |step: &str, done, total| {

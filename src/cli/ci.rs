@@ -16,7 +16,7 @@ use crate::stderr::print_unescaped;
 
 /// Flags of commands that judge something in a pull request. In a job of GitHub Actions findings
 /// also become annotations and a part of the job's summary.
-#[derive(Args, Default)]
+#[derive(Args, Clone, Default)]
 pub(super) struct CiArgs {
     /// Write the results as JUnit XML, removing an earlier report first
     #[arg(long, value_name = "FILE", help_heading = "Output")]

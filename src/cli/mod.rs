@@ -25,6 +25,7 @@ mod outputs;
 mod plan;
 mod preflight;
 mod programs;
+mod provisional;
 mod replay;
 mod run;
 mod run_args;

@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use clap::{Args, value_parser};
 use hadr_core::model::Registry;
 use hadr_plan::Sampling;
-use hadr_plan::outcome::Status;
+use hadr_plan::outcome::{Outcome as PlanOutcome, Status};
+use hadr_report::ci::sarif;
 use hadr_report::command_line::program;
 use hadr_report::compare::page::Language;
 use hadr_report::plan::{self, Report, ci, text};
@@ -14,10 +15,11 @@ use hadr_report::run::text::TextOptions;
 
 use super::campaign::{BatchArgs, step_bar};
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, print, print_stderr};
+use super::common::{Format, OutputArgs, print_stderr};
 use super::compare::language;
 use super::compare_targets::ConfidenceArgs;
 use super::outputs::Outputs;
+use super::provisional::{Answer, Provisional};
 use super::{Failure, Outcome};
 use crate::plan::{Planner, RUNS_MAX, inputs};
 
@@ -26,7 +28,8 @@ Exit status:
   0    a plan meets every target
   1    no option meets the targets; the conflicts and the closest plan are shown
   2    invalid arguments or input
-  3    undecided: no option is shown to meet the targets, and some are not shown to miss them
+  3    undecided: no option is shown to meet the targets, and some are not shown to miss them;
+       or the run was interrupted
   101  internal error (a bug in hadr)";
 
 /// Find the cheapest DR design for your applications, and confirm it by simulation
@@ -96,6 +99,7 @@ impl PlanArgs {
 
 pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
     let (bar, progress) = step_bar(args.output.style.quiet);
+    let provisional = Provisional::start(bar);
     let mut planner = Planner::example().on_progress(progress);
     planner.path = args.estate.clone();
     planner.jobs = args.batch.jobs;
@@ -117,26 +121,39 @@ pub(super) fn run(args: &PlanArgs, registry: &Registry) -> Outcome {
         }
     }
 
-    let outcome = planner.search(registry, &args.batch.cache.runs).map_err(Failure::from);
-    bar.finish_and_clear();
+    let render = |outcome: &PlanOutcome| {
+        answer(args, &Report::new(outcome, planner.title(), planner.reproduce(), registry))
+    };
+    let on_interim = |interim: Option<PlanOutcome>| match interim
+        .as_ref()
+        .and_then(text::interim_headline)
+        .zip(interim)
+    {
+        Some((headline, outcome)) => provisional.update(&headline, render(&outcome)),
+        None => provisional.withdraw(),
+    };
+    let outcome = planner.search(registry, &args.batch.cache.runs, Some(&on_interim));
+    provisional.finish();
+    let outcome = outcome.map_err(Failure::from);
     let outcome = args.ci.report_on_error(outcome, planner.title(), planner.reproduce())?;
-    let report = Report::new(&outcome, planner.title(), planner.reproduce(), registry);
-    args.outputs().write_result(&report.files(args.lang))?;
 
-    let results = ci::results(&report);
-    args.ci.report(&results)?;
-    let options = TextOptions { paint: args.output.paint(), details: args.details };
-    match args.output.format {
-        Format::Json => print(&pretty(&report.json)),
-        Format::Text => args.output.print(&text::screen(&report, &args.out, options)),
-    }
-    if args.output.style.quiet {
-        let failed = results.iter().filter(|result| result.property.is_some());
-        failed.for_each(|result| print_stderr(&result.claim));
-    }
+    render(&outcome).deliver()?;
     match outcome.status {
         Status::Planned => Ok(()),
         Status::Infeasible => Err(Failure::Status(1)),
         Status::Undecided => Err(Failure::Status(3)),
     }
+}
+
+fn answer(args: &PlanArgs, report: &Report<'_>) -> Answer {
+    let is_quiet = args.output.style.quiet;
+    let options = TextOptions { paint: args.output.paint(), details: args.details };
+    let stdout = match args.output.format {
+        Format::Json => Some(pretty(&report.json)),
+        Format::Text if is_quiet => None,
+        Format::Text => Some(text::screen(report, &args.out, options)),
+    };
+    let (files, results) = (report.files(args.lang), ci::results(report));
+    let sarif = sarif(&results);
+    Answer { outputs: args.outputs(), files, ci: args.ci.clone(), results, sarif, stdout, is_quiet }
 }

@@ -13,7 +13,7 @@ use hadr_campaign::assessment::{Confidence, Targets};
 use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::outcome::{Outcome, Status};
-use hadr_plan::{Environment, PlanError, Sampling};
+use hadr_plan::{Environment, OnInterim, PlanError, Sampling};
 use hadr_report::command_line::CommandLine;
 use hadr_report::compare::page::Language;
 use hadr_report::plan::{JSON_FILE, Report};
@@ -135,7 +135,7 @@ impl Planner {
     pub fn run(&self) -> Result<PlanReport, Error> {
         let registry = Registry::builtin();
         let cache = DiskCache::runs_in(self.cache.clone(), &registry);
-        let outcome = catch_panic(self.reproduce(), || self.search(&registry, &cache))?;
+        let outcome = catch_panic(self.reproduce(), || self.search(&registry, &cache, None))?;
 
         let report = Report::new(&outcome, self.title(), self.reproduce(), &registry);
         Ok(PlanReport {
@@ -152,15 +152,30 @@ impl Planner {
         self.path.as_deref().unwrap_or(EXAMPLE_NAME)
     }
 
-    pub(crate) fn search(&self, registry: &Registry, cache: &RunCache) -> Result<Outcome, Error> {
+    pub(crate) fn search(
+        &self,
+        registry: &Registry,
+        cache: &RunCache,
+        on_interim: Option<&OnInterim<'_>>,
+    ) -> Result<Outcome, Error> {
         self.check_options()?;
         let estate = read_estate(self.path.as_deref(), registry)?;
         let silent = Evaluator::new(registry, cache, self.jobs);
         let evaluator = Evaluator { progress: &*self.progress, ..silent };
         let environment = Environment { evaluator, files: &Disk };
         let file = self.title();
-        let planned = hadr_plan::plan(&estate, &self.sampling, &environment);
-        let mut outcome = planned.map_err(|error| match error {
+        let warnings = read_file(self.path.as_deref())?.warnings;
+        let with_warnings = |mut outcome: Outcome| {
+            let notes = warnings.iter().map(|text| Note::new(NoteKind::AmbiguousInput, text));
+            outcome.notes.extend(notes);
+            outcome
+        };
+        let on_interim =
+            on_interim.map(|report| move |plan: Option<Outcome>| report(plan.map(with_warnings)));
+        let on_interim = on_interim.as_ref().map(|report| -> &OnInterim<'_> { report });
+        let planned =
+            hadr_plan::plan_with_interim(&estate, &self.sampling, &environment, on_interim);
+        let outcome = planned.map_err(|error| match error {
             PlanError::Panic(panicked) => Error::from_panic(&panicked, self.reproduce()),
             PlanError::NoOption { line, message } => {
                 Error::InvalidInput(format!("{file}:{line}: {message}"))
@@ -170,9 +185,7 @@ impl Planner {
                  check`"
             )),
         })?;
-        let warnings = read_file(self.path.as_deref())?.warnings.into_iter();
-        outcome.notes.extend(warnings.map(|text| Note::new(NoteKind::AmbiguousInput, text)));
-        Ok(outcome)
+        Ok(with_warnings(outcome))
     }
 
     fn check_options(&self) -> Result<(), Error> {

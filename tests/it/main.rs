@@ -88,6 +88,7 @@ mod plan_page;
 mod platform;
 mod predictor;
 mod progress;
+mod provisional;
 mod raft_zookeeper;
 mod removed_roles;
 mod replacing_outputs;

@@ -18,7 +18,7 @@ fn application(name: &str, uses: &str, tb: u32, [rto, rpo]: [&str; 2], more: &st
     )
 }
 
-fn events(targets: [&str; 2]) -> String {
+pub(super) fn events(targets: [&str; 2]) -> String {
     SITES.to_owned()
         + &application("events", "kafka", 18, targets, &[LOGICAL, FAST_WRITES].concat())
 }

@@ -90,12 +90,23 @@ fn for_disasters(mut targets: Targets) -> Targets {
     targets
 }
 
-pub(crate) fn study(
+/// The designs of a study that has not been simulated yet.
+pub(crate) struct DrDesigns {
+    given: DrInputs,
+    stored_tb: f64,
+    changed_tb_per_day: f64,
+    distance_km: u64,
+    bandwidth_gbit_s: f64,
+    cluster_settings: BTreeSet<String>,
+    designs: Vec<Scenario>,
+}
+
+/// Builds the designs without simulating them, so that an unsuitable cluster is refused at once.
+pub(crate) fn designs(
     cluster: &Cluster<'_>,
     given: DrInputs,
-    targets: Targets,
     simulator: &Simulator<'_>,
-) -> Result<DrStudy, Error> {
+) -> Result<DrDesigns, Error> {
     let (own, prices) = (&cluster.inspection.scenario, PriceList::default());
     let systems = cluster_settings::systems(own);
     if systems.is_empty() {
@@ -130,6 +141,34 @@ pub(crate) fn study(
         }
         designs.push(design);
     }
+    Ok(DrDesigns {
+        given,
+        stored_tb,
+        changed_tb_per_day,
+        distance_km,
+        bandwidth_gbit_s,
+        cluster_settings,
+        designs,
+    })
+}
+
+pub(crate) fn study(
+    cluster: &Cluster<'_>,
+    prepared: DrDesigns,
+    targets: Targets,
+    simulator: &Simulator<'_>,
+) -> Result<DrStudy, Error> {
+    let DrDesigns {
+        given,
+        stored_tb,
+        changed_tb_per_day,
+        distance_km,
+        bandwidth_gbit_s,
+        cluster_settings,
+        designs,
+    } = prepared;
+    let own = &cluster.inspection.scenario;
+    let systems = cluster_settings::systems(own);
     let layers = designs.iter().flat_map(|Scenario { topology, settings, .. }| {
         let roles = topology.processes.iter().map(|process| &process.built_by);
         roles.filter_map(|role| settings.families.get(settings.family_of_role.get(role)?))

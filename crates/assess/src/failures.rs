@@ -16,6 +16,7 @@ const PLACES_MAX: usize = 4;
 /// A later restart would leave a run too little time to recover.
 const RESTART_MAX_S: u64 = 15 * 60;
 
+#[derive(Clone)]
 pub struct StandardFailure {
     pub name: String,
     /// The fault as an inline table of a scenario.

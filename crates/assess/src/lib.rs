@@ -27,7 +27,7 @@ use hadr_campaign::internal::{Evaluator, untested_systems};
 use hadr_campaign::pool::Panicked;
 use hadr_check::internal::sole_servers;
 use hadr_check::{CheckReport, Severity};
-use hadr_scenario::Diagnostic;
+use hadr_scenario::{Diagnostic, Scenario};
 use hadr_systems::graph::{DependencyGraph, Impact};
 use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_systems::{dependencies, graph};
@@ -71,6 +71,8 @@ pub struct ClusterAssessment<'a> {
     pub notes: Notes,
     pub seeds: Range<u64>,
     pub reproduce: String,
+    /// Whether this is an interim result. It has no advice, and a note says what else it lacks.
+    pub is_interim: bool,
 }
 
 /// What the user asks about a cluster.
@@ -87,75 +89,128 @@ pub struct Request {
 
 /// Checks a cluster, simulates the standard failures and searches for improvements.
 ///
+/// `on_interim` receives the assessment so far: after the first seed, after all seeds, and after
+/// any DR designs.
+///
 /// # Errors
 /// Fails if the cluster cannot be loaded with the probes, does not suit `--dr`, or a run panics.
 pub fn assess<'a>(
     inspection: &'a Inspection,
     Request { targets, seeds, may_stop_early, dr, reproduce }: Request,
     evaluator: &Evaluator<'_>,
+    on_interim: &dyn Fn(&ClusterAssessment<'_>),
 ) -> Result<ClusterAssessment<'a>, Error> {
     let whole_cluster = &inspection.scenario;
     let simulator =
         &Simulator { evaluator, whole_cluster, targets, seeds: seeds.clone(), may_stop_early };
     let cluster = Cluster::new(inspection, &evaluator.registry)?;
     let scenario = cluster.scenario()?;
-    let dr = dr.map(|inputs| dr::study(&cluster, inputs, targets, simulator)).transpose()?;
+    let dr_designs = dr.map(|inputs| dr::designs(&cluster, inputs, simulator)).transpose()?;
     let graph = dependencies::graph(&cluster.design(), &inspection.report);
     let mut impacts = graph.impacts();
     let failures = failures::applicable(&cluster.design(), &scenario, &impacts)?;
     // The real service may well be redundant. The report lists these servers as assumed.
     let invented = inspection.source.coverage().invented_hosts;
     impacts.retain(|impact| impact.kind != graph::Kind::Host || !invented.contains(&impact.name));
-    let mut risks = risks::ranked(&cluster, simulator)?;
-    let all = Vec::from_iter(&failures);
-    let mut outcomes = simulator.measure("simulating failures", &scenario, &all, seeds.clone())?;
-    let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
-    let advice = search.advise(&risks, &mut outcomes)?;
+    let risks = risks::ranked(&cluster, simulator)?;
+    // The search needs the findings as they were checked.
+    let mut reported_risks = risks.clone();
+    inspection.source.complete_findings(&mut reported_risks);
 
-    inspection.source.complete_findings(&mut risks);
-
-    let mut untested = untested_systems(&scenario, &scenario);
-    if failures::is_stand_in(&cluster.design(), "namenode") {
-        untested.push("HDFS (pass hdfs-site.xml)".to_string());
-    }
-    let is_tested = |class: &_| {
-        outcomes.iter().any(|outcome| outcome.class == *class)
-            || dr.iter().any(|dr| dr.assessment.classes.contains(class))
-    };
-    let classes = targets.named_classes().filter(|class| !is_tested(class));
-    untested.extend(classes.map(|class| format!("{} failures", class.name())));
-
-    let mut notes = Notes::of_scenario(&scenario, &evaluator.registry);
-    notes.extend(outcomes.iter().flat_map(|outcome| outcome.notes.clone()));
     let sole = sole_servers(&cluster.design()).into_iter().map(|sole| sole.rule);
     let unmodelled = inspection.lost_by_import()?.into_iter().map(|finding| finding.rule);
-    notes.extend(unmodelled.chain(sole).map(|rule| {
+    let assumed_fixes = Vec::from_iter(unmodelled.chain(sole).map(|rule| {
         let text = format!("the figures assume that this is fixed: {}", rule.title);
         Note::new(NoteKind::Simplification, text)
     }));
-    notes.extend(dr.iter().flat_map(|study| study.notes.clone()));
-    notes.extend(cluster.assumptions(&scenario));
-    Ok(ClusterAssessment {
+    let wants_dr = dr_designs.is_some();
+    let qualify = |assessment: &mut ClusterAssessment<'_>| {
+        let mut notes = Notes::of_scenario(&scenario, &evaluator.registry);
+        notes.extend(assessment.outcomes.iter().flat_map(|outcome| outcome.notes.clone()));
+        notes.extend(assumed_fixes.clone());
+        notes.extend(assessment.dr.iter().flat_map(|study| study.notes.clone()));
+        notes.extend(cluster.assumptions(&scenario));
+        notes.extend(assessment.is_interim.then(|| assessment.remaining_work(&seeds, wants_dr)));
+        assessment.notes = notes;
+        assessment.untested = assessment.find_untested(&cluster, &scenario);
+    };
+    let announce = |assessment: &mut ClusterAssessment<'_>| {
+        qualify(assessment);
+        on_interim(assessment);
+    };
+
+    let mut assessment = ClusterAssessment {
         inspection,
         graph,
         impacts,
-        risks,
+        risks: reported_risks,
         targets,
-        failures,
-        outcomes,
-        untested,
-        advice,
-        dr,
-        notes,
-        seeds,
+        failures: failures.clone(),
+        outcomes: Vec::new(),
+        untested: Vec::new(),
+        advice: Advice::default(),
+        dr: None,
+        notes: Notes::default(),
+        seeds: simulator.first_seeds(1),
         reproduce,
-    })
+        is_interim: true,
+    };
+    let all = Vec::from_iter(&failures);
+    let mut preview = |outcomes| {
+        assessment.outcomes = outcomes;
+        announce(&mut assessment);
+    };
+    let step = "simulating failures";
+    let outcomes =
+        simulator.measure_with_preview(step, &scenario, &all, seeds.clone(), Some(&mut preview))?;
+    (assessment.outcomes, assessment.seeds) = (outcomes, seeds.clone());
+    announce(&mut assessment);
+
+    if let Some(designs) = dr_designs {
+        assessment.dr = Some(dr::study(&cluster, designs, targets, simulator)?);
+        announce(&mut assessment);
+    }
+
+    let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
+    assessment.advice = search.advise(&risks, &mut assessment.outcomes)?;
+    assessment.is_interim = false;
+    qualify(&mut assessment);
+    Ok(assessment)
 }
 
 impl ClusterAssessment<'_> {
+    fn find_untested(&self, cluster: &Cluster<'_>, scenario: &Scenario) -> Vec<String> {
+        let mut untested = untested_systems(scenario, scenario);
+        if failures::is_stand_in(&cluster.design(), "namenode") {
+            untested.push("HDFS (pass hdfs-site.xml)".to_string());
+        }
+        let is_tested = |class: &_| {
+            self.outcomes.iter().any(|outcome| outcome.class == *class)
+                || self.dr.iter().any(|dr| dr.assessment.classes.contains(class))
+        };
+        let classes = self.targets.named_classes().filter(|class| !is_tested(class));
+        untested.extend(classes.map(|class| format!("{} failures", class.name())));
+        untested
+    }
+
+    /// The note that says what an interim result lacks.
+    fn remaining_work(&self, all_seeds: &Range<u64>, wants_dr: bool) -> Note {
+        let mut text = "hadr was interrupted before it finished the search for changes.".to_owned();
+        if self.seeds != *all_seeds {
+            text += " The figures come from one run of each failure.";
+        }
+        if wants_dr && self.dr.is_none() {
+            text += " The DR designs have not been compared.";
+        }
+        Note::new(NoteKind::Interrupted, text + " Run the command again to finish.")
+    }
+
     /// Whether the unchanged cluster has no critical risk and meets the targets, as must one of any
-    /// DR designs. `None` if the runs cannot tell.
+    /// DR designs. `None` if the runs cannot tell, or have not all been made.
     pub fn passes(&self) -> Option<bool> {
+        if self.is_interim {
+            return None;
+        }
         let mut results = Vec::from_iter(self.outcomes.iter().map(|one| one.meets(&self.targets)));
         results.push(Some(self.risks.count(Severity::Lethal) == 0));
         results.extend(self.dr.as_ref().map(DrStudy::passes));

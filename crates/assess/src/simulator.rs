@@ -47,6 +47,19 @@ impl Simulator<'_> {
         failures: &[&StandardFailure],
         seeds: Range<u64>,
     ) -> Result<Vec<Outcome>, Error> {
+        self.measure_with_preview(step, design, failures, seeds, None)
+    }
+
+    /// If there are several seeds, `preview` receives the outcomes of the first before the others
+    /// run.
+    pub(crate) fn measure_with_preview(
+        &self,
+        step: &str,
+        design: &Scenario,
+        failures: &[&StandardFailure],
+        seeds: Range<u64>,
+        preview: Option<&mut dyn FnMut(Vec<Outcome>)>,
+    ) -> Result<Vec<Outcome>, Error> {
         if let Some(reason) = self.evaluator.rejection(design) {
             return Ok(vec![Outcome::not_measured(reason); failures.len()]);
         }
@@ -61,14 +74,20 @@ impl Simulator<'_> {
             let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
             Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
         }));
-        self.sample(step, &mut cases, seeds)?;
+        let outcomes = |cases: &[Case]| {
+            self.evaluator.each(step, cases.len(), |at| {
+                let scale = Scale::of(self.whole_cluster, design, failures[at]);
+                let notes = Notes::of_case(&cases[at], &failures[at].name, &self.targets, registry);
+                Outcome::of(&cases[at], &self.targets, scale, notes)
+            })
+        };
 
-        let outcomes = self.evaluator.each(step, cases.len(), |at| {
-            let scale = Scale::of(self.whole_cluster, design, failures[at]);
-            let notes = Notes::of_case(&cases[at], &failures[at].name, &self.targets, registry);
-            Outcome::of(&cases[at], &self.targets, scale, notes)
-        });
-        Ok(outcomes?)
+        if let Some(preview) = preview.filter(|_| seeds.start + 1 < seeds.end) {
+            self.evaluator.extend(step, &mut cases, |_| seeds.start..seeds.start + 1)?;
+            preview(outcomes(&cases)?);
+        }
+        self.sample(step, &mut cases, seeds)?;
+        Ok(outcomes(&cases)?)
     }
 
     fn sample(&self, step: &str, cases: &mut [Case], seeds: Range<u64>) -> Result<(), Error> {

@@ -28,5 +28,5 @@ mod what_if;
 pub use choice::Protection;
 pub use disaster::Disaster;
 pub use exhaustive::exhaustive_cost;
-pub use planner::{Sampling, plan};
+pub use planner::{OnInterim, Sampling, plan, plan_with_interim};
 pub use simulator::{Environment, PlanError};

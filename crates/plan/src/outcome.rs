@@ -22,9 +22,23 @@ pub enum Status {
     Undecided,
 }
 
+/// The first step that an interim result lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Unfinished {
+    /// The plan has passed only its screening runs.
+    Confirmation,
+    /// The plan has passed all its runs, but its costliest targets are unknown.
+    Savings,
+}
+
 #[derive(Clone, Debug, Serialize)]
 pub struct Outcome {
     pub status: Status,
+    /// Set only in an interim result.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unfinished: Option<Unfinished>,
     /// Whether the plan is confirmed and every cheaper option, or else every option, has missed.
     pub is_firm: bool,
     pub currency: String,
@@ -50,6 +64,9 @@ pub struct SearchSummary {
     pub designs_simulated: usize,
     pub runs: usize,
     pub first_fresh_seed: u64,
+    /// Of the runs behind the figures. Only before the confirmation is it not a fresh seed.
+    #[serde(skip)]
+    pub first_reported_seed: u64,
     pub confidence: Confidence,
 }
 

@@ -2,7 +2,7 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::internal::BATCH;
-use hadr_systems::notes::Notes;
+use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::choice::{Candidate, Choice, SiteSetup};
 use crate::conflicts::{explain, relax};
@@ -12,10 +12,10 @@ use crate::describe::{self, Answer};
 use crate::design::{System, Timeouts};
 use crate::estate::{Estate, Targets};
 use crate::finalist::Finalist;
-use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status};
+use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status, Unfinished};
 use crate::search::{Query, Search};
 use crate::simulator::Simulator;
-use crate::verdicts::{Passed, Rule, Stop, test};
+use crate::verdicts::{Passed, Rule, Stop, confirm, screen};
 use crate::{Disaster, Environment, PlanError, what_if};
 
 /// Each rejection rules out its finalist, so the search ends. This bounds how long that takes.
@@ -41,6 +41,9 @@ impl Sampling {
     }
 }
 
+/// Receives the best plan so far, or `None` if further runs have ruled out the last one.
+pub type OnInterim<'a> = dyn Fn(Option<Outcome>) + 'a;
+
 struct Planner<'a> {
     estate: &'a Estate,
     costs: Costs,
@@ -53,6 +56,7 @@ struct Planner<'a> {
     rejected: Vec<Rejection>,
     /// The disaster that ruled out the last finalist.
     suspect: Option<Disaster>,
+    on_interim: Option<&'a OnInterim<'a>>,
 }
 
 /// A finalist that passed, perhaps for relaxed targets.
@@ -71,6 +75,20 @@ pub fn plan(
     sampling: &Sampling,
     environment: &Environment<'_>,
 ) -> Result<Outcome, PlanError> {
+    plan_with_interim(estate, sampling, environment, None)
+}
+
+/// Like [`plan`], and reports each plan for the estate's own targets when it has passed its
+/// screening and its confirmation. This needs no further runs, and does not change the result.
+///
+/// # Errors
+/// Fails as [`plan`] does.
+pub fn plan_with_interim(
+    estate: &Estate,
+    sampling: &Sampling,
+    environment: &Environment<'_>,
+    on_interim: Option<&OnInterim<'_>>,
+) -> Result<Outcome, PlanError> {
     let simulator = Simulator::new(environment, sampling.confidence);
     let mut planner = Planner {
         estate,
@@ -81,15 +99,29 @@ pub fn plan(
         timeouts: [Timeouts::Default, Timeouts::Tuned],
         rejected: Vec::new(),
         suspect: None,
+        on_interim,
     };
     planner.check_options()?;
     let winner = planner.find()?;
     let decided = planner.constraints.clone();
     let savings = match winner.as_ref().filter(|winner| winner.targets == estate.targets()) {
-        Some(winner) => planner.savings(winner, environment)?,
+        Some(winner) => {
+            planner.announce(&winner.candidate, &winner.results, Unfinished::Savings)?;
+            planner.savings(winner, environment)?
+        }
         None => Vec::new(),
     };
-    planner.conclude(winner, &decided, &savings)
+    planner.conclude(winner, &decided, &savings, None)
+}
+
+/// The note that says what an interim result lacks.
+fn remaining_work(unfinished: Unfinished) -> Note {
+    let steps = match unfinished {
+        Unfinished::Confirmation => "confirmed this plan on fresh seeds",
+        Unfinished::Savings => "worked out which targets cost the most",
+    };
+    let text = format!("hadr was interrupted before it {steps}. Run the command again to finish.");
+    Note::new(NoteKind::Interrupted, text)
 }
 
 impl Planner<'_> {
@@ -142,7 +174,19 @@ impl Planner<'_> {
         }
 
         let finalist = Finalist::new(self.estate, candidate, targets, &self.constraints);
-        match test(&finalist, &rule, self.suspect.as_slice(), &mut self.simulator) {
+        let screened = screen(&finalist, &rule, self.suspect.as_slice(), &mut self.simulator);
+        let is_best_so_far = screened.is_ok() && !is_relaxed;
+        let tested = screened.and_then(|results| {
+            if is_best_so_far {
+                self.announce(candidate, &results, Unfinished::Confirmation)?;
+            }
+            confirm(&finalist, &rule, results, &mut self.simulator)
+        });
+        // A plan that has failed its confirmation must not remain the answer.
+        if let Some(on_interim) = self.on_interim.filter(|_| is_best_so_far && tested.is_err()) {
+            on_interim(None);
+        }
+        match tested {
             Ok(results) => return Ok(Some(results)),
             Err(Stop::Error(error)) => return Err(error),
             Err(Stop::Deferred) => self.timeouts.reverse(),
@@ -156,6 +200,20 @@ impl Planner<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Reports a candidate for the estate's own targets as the best plan so far.
+    fn announce(
+        &self,
+        candidate: &Candidate,
+        results: &[Passed],
+        unfinished: Unfinished,
+    ) -> Result<(), PlanError> {
+        let Some(on_interim) = self.on_interim else { return Ok(()) };
+        let targets = self.estate.targets();
+        let winner = Winner { candidate: candidate.clone(), targets, results: results.to_vec() };
+        on_interim(Some(self.conclude(Some(winner), &self.constraints, &[], Some(unfinished))?));
+        Ok(())
     }
 
     fn find(&mut self) -> Result<Option<Winner>, PlanError> {
@@ -198,6 +256,7 @@ impl Planner<'_> {
         winner: Option<Winner>,
         decided: &Constraints,
         savings: &[Saving],
+        unfinished: Option<Unfinished>,
     ) -> Result<Outcome, PlanError> {
         let (estate, own) = (self.estate, self.estate.targets());
         let search = self.search(Evidence::All);
@@ -213,12 +272,15 @@ impl Planner<'_> {
         let has_provisional_miss = self.rule.max_runs.is_none()
             && self.rejected.iter().any(|it| it.verdict == TargetVerdict::ProvisionallyMissed);
         let first_fresh_seed = self.rule.fresh_seeds(0).start;
-        let mut notes = Notes::default();
+        let is_screened_only = unfinished == Some(Unfinished::Confirmation);
+        let first_reported_seed =
+            if is_screened_only { self.rule.first_seed } else { first_fresh_seed };
+        let mut notes = Notes::from_iter(unfinished.map(remaining_work));
         let mut plan = None;
         if let Some(Winner { candidate, targets, results }) = &winner {
             let finalist = &Finalist::new(estate, candidate, targets, decided);
             for part in &finalist.parts {
-                notes.extend(self.simulator.notes(part, first_fresh_seed)?);
+                notes.extend(self.simulator.notes(part, first_reported_seed)?);
             }
             let answer = Answer { finalist, results, search: &search, rule: &self.rule, savings };
             plan = Some(describe::plan(&answer));
@@ -237,7 +299,8 @@ impl Planner<'_> {
             if status == Status::Planned { (plan, None) } else { (None, plan) };
         Ok(Outcome {
             status,
-            is_firm: is_decided && !has_provisional_miss,
+            unfinished,
+            is_firm: is_decided && !has_provisional_miss && unfinished.is_none(),
             currency: estate.prices.currency.clone(),
             plan,
             closest_plan,
@@ -249,6 +312,7 @@ impl Planner<'_> {
                 designs_simulated: designs,
                 runs,
                 first_fresh_seed,
+                first_reported_seed,
                 confidence: self.rule.confidence,
             },
             assumptions: describe::assumptions(estate),

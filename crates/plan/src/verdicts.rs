@@ -47,6 +47,7 @@ impl Rule {
 }
 
 /// The results of one application that passed.
+#[derive(Clone)]
 pub(crate) struct Passed {
     /// By disaster.
     pub(crate) cells: Vec<(Rc<CellFigures>, TargetVerdict)>,
@@ -112,13 +113,33 @@ pub(crate) fn test(
     suspects: &[Disaster],
     simulator: &mut Simulator<'_>,
 ) -> Result<Vec<Passed>, Stop> {
-    let parts = finalist.parts.iter().enumerate();
-    let judges = Vec::from_iter(parts.map(|(at, part)| Judge { finalist, at, part, rule }));
-    let mut results = Vec::new();
-    for judge in &judges {
-        results.push(judge.screen(suspects, simulator)?);
-    }
+    let screened = screen(finalist, rule, suspects, simulator)?;
+    confirm(finalist, rule, screened, simulator)
+}
 
+fn judges<'a>(finalist: &'a Finalist<'a>, rule: &'a Rule) -> Vec<Judge<'a>> {
+    let parts = finalist.parts.iter().enumerate();
+    parts.map(|(at, part)| Judge { finalist, at, part, rule }).collect()
+}
+
+/// Makes the few runs that rule out most finalists.
+pub(crate) fn screen(
+    finalist: &Finalist<'_>,
+    rule: &Rule,
+    suspects: &[Disaster],
+    simulator: &mut Simulator<'_>,
+) -> Result<Vec<Passed>, Stop> {
+    judges(finalist, rule).iter().map(|judge| judge.screen(suspects, simulator)).collect()
+}
+
+/// Replaces the `results` of the screening with those of fresh runs.
+pub(crate) fn confirm(
+    finalist: &Finalist<'_>,
+    rule: &Rule,
+    mut results: Vec<Passed>,
+    simulator: &mut Simulator<'_>,
+) -> Result<Vec<Passed>, Stop> {
+    let judges = judges(finalist, rule);
     let mut next = Some(rule.runs);
     while let Some(runs) = next {
         next = rule.next_count(runs);

@@ -3,6 +3,7 @@
 use hadr_assess::ClusterAssessment;
 use hadr_check::{CheckReport, Severity};
 use hadr_import::fingerprint;
+use hadr_systems::notes::NoteKind;
 use serde_json::Value;
 
 use super::{dr, wording};
@@ -33,13 +34,18 @@ pub fn results(
         claim.extend(outcome.unknown_because(goal).map(|reason| format!("; {reason}")));
         claim.extend(goal.are_set().then(|| format!("; the target is {}", targets(goal))));
         claim.extend(outcome.verdict(goal).is_provisional().then_some(" (provisional)"));
-        result(&failure.name, outcome.meets(goal), claim)
+        // The runs that an interim result lacks could still miss a target.
+        let is_met = outcome.meets(goal).filter(|is_met| !(*is_met && assessment.is_interim));
+        result(&failure.name, is_met, claim)
     }));
     if results.is_empty() {
         results.push(result("failures", None, "no standard failure applies".to_string()));
     }
     for name in &assessment.untested {
         results.push(result(name, None, format!("not tested: {name}")));
+    }
+    for note in assessment.notes.of_kind(NoteKind::Interrupted) {
+        results.push(result("interrupted", None, note.text.clone()));
     }
     if let Some(study) = &assessment.dr {
         results.push(result("DR designs", study.passes(), dr::conclusion(study)));

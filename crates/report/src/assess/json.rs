@@ -5,6 +5,7 @@ use hadr_systems::notes::NoteKind;
 use serde_json::{Value, json};
 
 use super::{leftovers, wording};
+use crate::evidence::Evidence;
 use crate::{check, notes};
 
 pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
@@ -31,6 +32,10 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     let points = impacts.iter().filter(|impact| impact.is_single_point());
     let import = assessment.inspection.source.import.as_ref();
     let assumptions = assessment.notes.of_kind(NoteKind::Assumption).map(|note| &note.text);
+    let evidence = match assessment.is_interim {
+        true => Some(Evidence::Provisional),
+        false => wording::evidence(&assessment.outcomes, targets),
+    };
     let mut document = json!({
         "schema": "hadr.assess/1",
         "assessed": title,
@@ -63,7 +68,7 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
         },
         "dr": assessment.dr,
         "assumptions": Vec::from_iter(assumptions),
-        "evidence": wording::evidence(&assessment.outcomes, targets),
+        "evidence": evidence,
         "reproduce": assessment.reproduce,
     });
     notes::write_to(&assessment.notes, &mut document);

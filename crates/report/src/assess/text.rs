@@ -79,6 +79,11 @@ pub fn screen(
     screen.lines.join("\n")
 }
 
+/// The first paragraph of the screen, on one line.
+pub fn headline(assessment: &ClusterAssessment<'_>) -> String {
+    wording::headline(assessment)
+}
+
 fn change(before: String, after: Option<String>) -> String {
     after.filter(|after| *after != before).map_or(before.clone(), |to| format!("{before} → {to}"))
 }

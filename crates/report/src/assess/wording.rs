@@ -130,7 +130,8 @@ pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
 
 pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
     let ClusterAssessment { failures, outcomes, advice, untested, .. } = assessment;
-    let mut text = findings(assessment);
+    let label = if assessment.is_interim { "Provisional: " } else { "" };
+    let mut text = format!("{label}{}", findings(assessment));
     text.extend((!untested.is_empty()).then(|| format!(" Not tested: {}.", untested.join(", "))));
     let unassessed = assessment.inspection.source.coverage().unassessed;
     let names = Vec::from_iter(unassessed.iter().map(|service| &service.name));
@@ -217,6 +218,7 @@ pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> String {
     let ClusterAssessment { outcomes, targets, advice, .. } = assessment;
     let is_met = targets.are_set() && outcomes.iter().all(|one| one.meets(targets) == Some(true));
     match advice.rejected {
+        _ if assessment.is_interim => "The search for changes was interrupted.".to_string(),
         Some(reason) => format!("A change was found but is not suggested: {reason}."),
         None if !advice.withheld.is_empty() && !is_met => {
             "No setting is suggested; the report lists those that would add a risk.".to_string()
@@ -229,6 +231,10 @@ pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> String {
 /// What the changes leave to do.
 pub(super) fn remaining(assessment: &ClusterAssessment<'_>) -> Option<String> {
     let ClusterAssessment { outcomes, targets, advice, failures, .. } = assessment;
+    // An interim result has not shown that tuning fails.
+    if assessment.is_interim {
+        return None;
+    }
     let outcomes = if advice.after.is_empty() { outcomes } else { &advice.after };
     let open = outcomes.iter().zip(failures).filter(|(outcome, _)| match targets.are_set() {
         true => outcome.meets(targets) == Some(false),
@@ -260,6 +266,7 @@ pub(super) fn advice_evidence(assessment: &ClusterAssessment<'_>) -> String {
 
 pub(super) fn seeds(seeds: &std::ops::Range<u64>) -> String {
     match seeds.end - seeds.start {
+        0 => "no seeds".to_string(),
         1 => format!("seed {}", seeds.start),
         _ => format!("seeds {} to {}", seeds.start, seeds.end - 1),
     }

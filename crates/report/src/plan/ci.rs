@@ -3,7 +3,8 @@
 use hadr_campaign::assessment::TargetVerdict;
 use hadr_plan::outcome::Status;
 
-use super::{Report, wording::PLAIN};
+use super::Report;
+use super::wording::PLAIN;
 use crate::ci::TestResult;
 use crate::compare::figures::figure;
 
@@ -34,6 +35,9 @@ pub fn results(report: &Report<'_>) -> Vec<TestResult> {
     };
 
     let doubt = if plan.verdict.is_provisional() { " (provisional)" } else { "" };
+    // An interrupted run must not pass a gate.
+    let property = outcome.unfinished.map(|_| TestResult::INCONCLUSIVE);
+    let doubt = if property.is_some() { " (provisional: interrupted)" } else { doubt };
     Vec::from_iter(plan.applications.iter().map(|application| {
         let figures =
             super::text::worst_by_targets(application).into_iter().map(|(classes, [rto, rpo])| {
@@ -46,6 +50,6 @@ pub fn results(report: &Report<'_>) -> Vec<TestResult> {
             });
         let claim =
             format!("{}{}{doubt}", PLAIN.build(application).join("; "), String::from_iter(figures));
-        result(&application.name, application.line, None, claim)
+        result(&application.name, application.line, property, claim)
     }))
 }

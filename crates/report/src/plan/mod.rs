@@ -65,7 +65,7 @@ impl<'a> Report<'a> {
         json["schema"] = json!("hadr.plan/1");
         json["estate"] = json!(title);
         json["reproduce"] = json!(reproduce);
-        json["evidence"] = json!(has_targets.then_some(evidence));
+        json["evidence"] = json!((has_targets || outcome.unfinished.is_some()).then_some(evidence));
         crate::notes::write_to(&notes, &mut json);
         Versions::current(registry).write_to(&mut json);
         Report { outcome, title, reproduce, notes, json }

@@ -6,6 +6,7 @@ use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_plan::Disaster;
 use hadr_plan::design::System;
 use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, PhaseKind, Plan};
+use hadr_systems::notes::NoteKind;
 
 use super::wording::{PLAIN, number};
 use super::{Report, scenarios};
@@ -28,6 +29,9 @@ pub(super) fn runbook(report: &Report<'_>) -> String {
         return format!("{title}No plan was found.\n");
     };
     let mut runbook = Runbook { plan, assumptions: &report.outcome.assumptions, text: title };
+    for note in report.notes.of_kind(NoteKind::Interrupted) {
+        runbook.paragraph(&format!("**This plan is provisional.** {}", text(&note.text)));
+    }
     if !plan.relaxed_targets.is_empty() {
         let relaxed = text(&PLAIN.limits(&plan.relaxed_targets).join("; "));
         runbook.paragraph(&format!(

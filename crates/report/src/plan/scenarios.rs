@@ -4,7 +4,8 @@ use hadr_plan::outcome::{ApplicationPlan, PhaseKind, Plan};
 use hadr_scenario::serialize::text;
 use hadr_text::paragraph;
 
-use super::{Report, scenario_path, wording::PLAIN};
+use super::wording::PLAIN;
+use super::{Report, scenario_path};
 use crate::command_line::{program, quoted};
 use crate::compare::figures::time;
 
@@ -12,7 +13,7 @@ use crate::compare::figures::time;
 pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan) -> Vec<String> {
     let runs = application.results.iter().map(|result| result.runs).max().unwrap_or(1);
     let file = quoted(&[scenario_path(&application.scenario)]);
-    let seed = report.outcome.search.first_fresh_seed;
+    let seed = report.outcome.search.first_reported_seed;
     let mut lines = vec![format!("{} compare {file} --seed {seed} --runs {runs}", program())];
     lines.extend(application.results.iter().map(|result| result.disaster.path()));
     lines

@@ -5,7 +5,9 @@ use std::path::Path;
 use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::internal::Basis;
 use hadr_campaign::recovery::{FailureClass, FigureKind};
-use hadr_plan::outcome::{ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status};
+use hadr_plan::outcome::{
+    ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status, Unfinished,
+};
 use hadr_text::{clipped, paragraph};
 
 use super::wording::{PLAIN, number};
@@ -43,7 +45,7 @@ pub fn screen(
         let style = NoteStyle::with_page(paint, plan.applications.len(), details);
         screen.text += &notes::screen(&report.notes, style);
     }
-    if let Some(plan) = &outcome.plan {
+    if let Some(plan) = outcome.plan.as_ref().filter(|_| outcome.unfinished.is_none()) {
         let first = plan.costliest_targets.first().map(|saving| PLAIN.saving(saving, outcome));
         let none = "No application's target raises the cost by itself.".to_owned();
         screen.section("Costliest target", [first.unwrap_or(none)].into_iter());
@@ -59,6 +61,22 @@ pub fn screen(
         folder.display(),
         report.reproduce
     )
+}
+
+/// The cost and the protections of an interim plan, on one line.
+pub fn interim_headline(outcome: &Outcome) -> Option<String> {
+    let plan = outcome.plan.as_ref()?;
+    let shown = plan.applications.iter().take(APPLICATIONS_MAX).map(|application| {
+        format!("{}: {}", clipped(&application.name, NAME_CHARS_MAX), application.protection.name())
+    });
+    let mut protections = Vec::from_iter(shown);
+    let hidden = plan.applications.len() - protections.len();
+    protections.extend((0 < hidden).then(|| format!("{hidden} more")));
+    let cost = PLAIN.money(plan.annual_cost, outcome);
+    Some(format!(
+        "Provisional: The cheapest plan costs {cost} a year ({}).",
+        protections.join(", ")
+    ))
 }
 
 /// The percentages that are simulated, computed and assumed.
@@ -160,6 +178,10 @@ impl Screen<'_> {
         let runs = plan.applications.iter().flat_map(|it| &it.results).map(|it| it.runs).min();
         let doubt = Some(Ink::Doubt);
         match runs {
+            _ if outcome.unfinished == Some(Unfinished::Confirmation) => {
+                self.say(doubt, "screened-only", &[]);
+            }
+            _ if outcome.unfinished.is_some() => self.say(doubt, "targets-not-priced", &[]),
             None => self.say(doubt, "nothing-tested", &[]),
             Some(_) if plan.verdict == TargetVerdict::Met => {
                 self.say(None, "confirmed-fresh", &[("share", &share), ("level", &level)]);
@@ -173,7 +195,10 @@ impl Screen<'_> {
             self.open_options();
         } else if !outcome.search.is_complete {
             self.say(doubt, "search-incomplete", &[]);
-        } else if !outcome.is_firm && plan.verdict == TargetVerdict::Met {
+        } else if outcome.unfinished.is_none()
+            && !outcome.is_firm
+            && plan.verdict == TargetVerdict::Met
+        {
             self.say(doubt, "rejected-provisionally", &[]);
         }
     }

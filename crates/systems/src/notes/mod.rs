@@ -19,6 +19,8 @@ pub use self::scenario::HYPOTHETICAL_NOTE;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NoteKind {
+    /// The command was stopped, and this is its answer so far.
+    Interrupted,
     /// The design has a part that no released software has.
     Hypothetical,
     /// A value in the user's file has two readings.

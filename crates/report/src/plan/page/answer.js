@@ -21,6 +21,8 @@ function openOptions() {
 
 /** @param {Plan} plan */
 function confirmation(plan) {
+  if (data.unfinished === 'confirmation') return doubt(say('screened-only'));
+  if (data.unfinished) return doubt(say('targets-not-priced'));
   const runs = plan.applications.flatMap(({ results }) => results.map(result => result.runs));
   if (!runs.length) return doubt(say('nothing-tested'));
   if (plan.verdict !== 'met') return doubt(say('too-few-runs', { runs: Math.min(...runs) }));

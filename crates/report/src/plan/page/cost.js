@@ -31,5 +31,5 @@ function costSection({ annual_cost: total, cost, shared_cost, applications }) {
 const savingsSection = plan => [
   make('h2', say('costliest-targets')),
   bullets(plan.costliest_targets.map(saving => local(saving.text))) ??
-    make('p', say('no-costly-target')),
+    make('p', data.unfinished ? say('targets-not-known') : say('no-costly-target')),
 ];

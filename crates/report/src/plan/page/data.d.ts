@@ -100,6 +100,7 @@ interface Rejection {
 declare const data: {
   status: 'planned' | 'infeasible' | 'undecided';
   is_firm: boolean;
+  unfinished?: 'confirmation' | 'savings';
   currency: string;
   plan: Plan | null;
   closest_plan: Plan | null;
