@@ -24,7 +24,7 @@ targets.logical = { rto = "1 d", rpo = "1 d" }
 const SCENARIO: &str = "plan/scenarios/events.toml";
 /// The plan screens its designs on seeds 0 and 1.
 const SEEDS: &str = "--seed 2 --runs 2";
-const TARGETS: &str = "--rto 4h --rpo 1m --rto logical=1d --rpo logical=1d";
+const TARGETS: &str = "--rto 4h --rpo 1m";
 
 fn json(folder: &Folder, command: &str, file: &str) -> Value {
     let (status, text) = folder.run(command);
@@ -36,9 +36,9 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-fn compare(folder: &Folder, scenario: &str, disasters: &[String]) -> Value {
-    let disasters = disasters.join(" ");
-    let command = format!("compare {scenario} {disasters} {SEEDS} {TARGETS} --out compare");
+fn compare(folder: &Folder, scenario: &str, arguments: &[String]) -> Value {
+    let arguments = arguments.join(" ");
+    let command = format!("compare {scenario} {arguments} {SEEDS} {TARGETS} --out compare");
     json(folder, &command, "compare/summary.json")
 }
 
@@ -61,7 +61,8 @@ fn shared_notes(result: &Value, disasters: &[&str]) -> BTreeSet<[String; 3]> {
 fn assert_plan_agrees(folder: &Folder, plan: &Value) {
     let header = folder.read(SCENARIO);
     let files = header.split_whitespace().filter(|word| word.starts_with("builtin/disasters/"));
-    let comparison = compare(folder, SCENARIO, &Vec::from_iter(files.map(str::to_owned)));
+    let arguments = files.chain(["--rto logical=1d --rpo logical=1d"]).map(str::to_owned);
+    let comparison = compare(folder, SCENARIO, &Vec::from_iter(arguments));
 
     let results = list(&plan["plan"]["applications"][0]["results"]);
     let disasters = Vec::from_iter(results.iter().map(|it| it["disaster"].as_str().unwrap()));
@@ -129,7 +130,7 @@ fn plan_and_assess_agree_with_compare() {
     let plan = json(&folder, "plan estate.toml --runs 2 --out plan", "plan/plan.json");
     assert_plan_agrees(&folder, &plan);
 
-    let command = format!("assess {SCENARIO} {SEEDS} --rto 4h --rpo 1m --out assess");
+    let command = format!("assess {SCENARIO} {SEEDS} {TARGETS} --out assess");
     assert_assessment_agrees(&folder, &json(&folder, &command, "assess/assessment.json"));
 }
 
