@@ -112,31 +112,38 @@ impl Case {
 /// without making a thread wait.
 pub(crate) struct Backlog<'a> {
     case: &'a Case,
-    /// The verified runs, unless a thread is adding to them, and the others by position.
-    state: Mutex<(Option<CellRuns>, BTreeMap<usize, (Record, Prefix)>)>,
+    state: Mutex<BacklogState>,
+}
+
+struct BacklogState {
+    /// `None` while a thread is adding to them.
+    verified: Option<CellRuns>,
+    /// By position.
+    waiting: BTreeMap<usize, (Record, Prefix)>,
 }
 
 impl<'a> Backlog<'a> {
     pub(crate) fn new(case: &'a Case) -> Backlog<'a> {
-        Backlog { case, state: Mutex::new((Some(case.continuation()), BTreeMap::new())) }
+        let state = BacklogState { verified: Some(case.continuation()), waiting: BTreeMap::new() };
+        Backlog { case, state: Mutex::new(state) }
     }
 
     /// Adds a run, and verifies all whose turn has come unless another thread is doing that.
     pub(crate) fn add(&self, position: usize, run: (Record, Prefix), evaluator: &Evaluator<'_>) {
         let lock = || self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let mut state = lock();
-        state.1.insert(position, run);
-        let Some(mut verified) = state.0.take() else { return };
-        while let Some(next) = state.1.remove(&verified.count()) {
+        state.waiting.insert(position, run);
+        let Some(mut verified) = state.verified.take() else { return };
+        while let Some(next) = state.waiting.remove(&verified.count()) {
             drop(state);
             self.case.verify(&mut verified, next, evaluator);
             state = lock();
         }
-        state.0 = Some(verified);
+        state.verified = Some(verified);
     }
 
     pub(crate) fn into_runs(self) -> CellRuns {
-        let (verified, _) = self.state.into_inner().unwrap_or_else(PoisonError::into_inner);
-        verified.expect("no thread is verifying")
+        let state = self.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+        state.verified.expect("no thread is verifying")
     }
 }
