@@ -113,6 +113,24 @@ pub(super) fn on_interrupt(action: impl Fn() + Send + 'static) {
     });
 }
 
+/// The handler of Ctrl-C also takes SIGHUP, which would undo `nohup`. So this blocks the signal if
+/// it was ignored at the start. Call it before any thread starts, because threads inherit that.
+pub(super) fn respect_nohup() {
+    #[cfg(target_os = "linux")]
+    {
+        use nix::sys::signal::{SIGHUP, SigSet};
+
+        let status = std::fs::read("/proc/self/status").unwrap_or_default();
+        let status = String::from_utf8_lossy(&status);
+        let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+        let ignored = mask.and_then(|hex| u64::from_str_radix(hex.trim(), 16).ok());
+        // SIGHUP is signal 1, and so the lowest bit.
+        if ignored.is_some_and(|signals| signals & 1 == 1) {
+            let _ignored = SigSet::from(SIGHUP).thread_block();
+        }
+    }
+}
+
 /// The flag that Ctrl-C sets.
 pub(super) fn interrupt_flag() -> Arc<AtomicBool> {
     static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();

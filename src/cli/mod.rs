@@ -150,6 +150,7 @@ type Outcome = Result<(), Failure>;
 
 /// Runs the CLI with the systems in `registry`, which may include custom ones.
 pub fn run(registry: Registry) -> ExitCode {
+    campaign::respect_nohup();
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);
     let matches = help::command().try_get_matches().inspect(outputs::apply_force_flag);

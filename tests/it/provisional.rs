@@ -138,3 +138,22 @@ fn only_a_terminal_shows_the_provisional_answer() {
         assert!(piped.starts_with('{') && !piped.contains("\"interrupted\""), "{piped}");
     }
 }
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_hangup_does_not_interrupt_a_command_under_nohup() {
+    let folder = cluster(HDFS);
+    let mut command = Command::new("nohup");
+    command.args([env!("CARGO_BIN_EXE_hadr"), "assess", "conf", "--jobs", "1", "--out", "out"]);
+    command.env_remove("HADR_CACHE_SIZE").env("HADR_CACHE_DIR", folder.path("cache"));
+    command.current_dir(folder.path("")).stdout(Stdio::null()).stderr(Stdio::null());
+    let mut child = command.spawn().expect("it starts");
+    // The handler is installed before the first run.
+    while cached_runs(&folder, "cache") == 0 {
+        assert!(child.try_wait().expect("it is ours").is_none(), "it ended by itself");
+    }
+
+    let signal = format!("kill -HUP {}", child.id());
+    assert!(Command::new("sh").args(["-c", &signal]).status().expect("a shell").success());
+    assert_eq!(child.wait().expect("it is ours").code(), Some(0));
+}

@@ -173,9 +173,9 @@ impl<'a> Simulator<'a> {
         }
 
         // A plan's RPO already allows for the lag of its mirrors and for skipped records.
-        let notes = Notes::from_iter(notes.into_iter().map(|note| match note.kind {
-            NoteKind::MirrorLag | NoteKind::Consumers => note.affecting_answer(false),
-            _ => note,
+        let notes = Notes::from_iter(notes.into_iter().map(|note| {
+            let is_in_rpo = matches!(note.kind, NoteKind::MirrorLag | NoteKind::Consumers);
+            Note { affects_answer: note.affects_answer && !is_in_rpo, ..note }
         }));
         Ok(notes.about(&part.deployment.application.name))
     }
