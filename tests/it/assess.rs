@@ -230,3 +230,14 @@ fn a_failure_that_always_needs_an_operator_gets_three_runs() {
         assert_eq!(text.contains("(from 3 runs)"), flags.is_empty(), "{text}");
     }
 }
+
+#[test]
+fn probes_keep_their_pace_while_no_service_is_down() {
+    let folder = cluster(HDFS);
+    folder.file("conf/workers", &String::from_iter((0..9).map(|at| format!("worker{at}\n"))));
+    let (_, result) = assess(&folder, "conf", 0);
+
+    // Writes are degraded for 15 minutes, in which slower probes would bound the RTO at over 10 s.
+    let rto = &failure(&result, "DataNode host loss")["before"]["service_rto"];
+    assert!(rto["kind"] == "below" && rto["s"].as_f64() < Some(10.0), "{rto}");
+}

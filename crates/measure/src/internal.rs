@@ -52,3 +52,8 @@ pub fn level_phases(level: &ServiceLevel) -> &[PhaseFields] {
 pub fn set_level_phases(level: &mut ServiceLevel, phases: Vec<PhaseFields>) {
     level.phases = phases;
 }
+
+/// Whether some service has served requests before, but none since `since`.
+pub fn has_silent_service(measures: &Measures, since: SimTime) -> bool {
+    measures.services.iter().any(|service| service.served_last().is_some_and(|at| at < since))
+}

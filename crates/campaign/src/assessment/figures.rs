@@ -16,7 +16,7 @@ use crate::case::Case;
 use crate::compare::counted_runs;
 use crate::grade::Grade;
 use crate::recovery::basis::is_repair;
-use crate::recovery::{Figure, LabelledPhase, RecoveryModel, Seconds, resolution};
+use crate::recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution};
 
 /// The results of one design under one disaster.
 #[derive(Clone)]
@@ -90,7 +90,10 @@ impl RecoveryTimes {
     /// differences are common between seeds.
     pub fn is_slower_than(&self, other: &RecoveryTimes) -> bool {
         let ms = |figure: Figure| figure.s.map_or(u64::MAX / 2, |rto| rto.0.as_millis());
-        let is_slower = |(own, other)| ms(other) + ms(other) / 5 + 2_000 < ms(own);
+        // A bound only says how often the service was probed.
+        let is_slower = |(own, other): (Figure, Figure)| {
+            own.kind != FigureKind::Below && ms(other) + ms(other) / 5 + 2_000 < ms(own)
+        };
         // A service that waits for a repair either way must not hide the others.
         is_slower((self.rto, other.rto))
             || self.needs_operator

@@ -396,6 +396,11 @@ impl Tracker {
             && self.pending.values().all(|request| since < Some(request.invoked))
     }
 
+    /// When a request was last served, however slowly.
+    pub(super) const fn served_last(&self) -> Option<SimTime> {
+        self.served_last
+    }
+
     /// Abandons the requests in flight, and returns the end of the measurement.
     fn close(&mut self, end: SimTime) -> SimTime {
         self.fix_threshold();

@@ -1,7 +1,8 @@
-//! Slows the probes of a run while it only waits, as it does through a long outage.
+//! Slows the probes of a run during a long outage.
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::internal::set_think_time_min;
+use hadr_measure::internal::has_silent_service;
 
 use super::{Goal, Session};
 
@@ -9,17 +10,23 @@ use super::{Goal, Session};
 const FULL_PACE: SimDuration = SimDuration::from_secs(150);
 /// The gap between probes is this fraction of the wait so far, and adds at most that to an RTO.
 const WAIT_PER_GAP: u64 = 30;
-/// A longer gap could hide a later interruption, or outlast the stability window.
+/// A longer gap could hide an interruption of another service.
 const GAP_MAX: SimDuration = SimDuration::from_secs(15);
 
 impl Session {
-    /// A fault, its end and a change of an active role each restore the full pace.
+    /// A fault, its end, a change of an active role and recovery each restore the full pace.
     pub(super) fn pace_probes(&mut self, goal: Goal) {
+        let now = self.now();
         let role_change = self.active_changed_at.unwrap_or(SimTime::START);
-        let last_change = self.injector.last_change().max(role_change).min(self.now());
-        let waited = self.now().since(last_change);
-        let is_waiting = FULL_PACE <= waited && !matches!(goal, Goal::Audited);
+        let waited = now.since(self.injector.last_change().max(role_change).min(now));
+
+        // Without an outage, the gap itself would be the reported bound on the RTO.
+        let silent_since = SimTime::START + now.since_start().saturating_sub(FULL_PACE);
+        let is_in_long_outage = FULL_PACE <= waited
+            && has_silent_service(&self.measures, silent_since)
+            && !matches!(goal, Goal::Audited);
         let gap = waited.scaled(1, WAIT_PER_GAP).min(GAP_MAX);
-        set_think_time_min(&mut self.world, if is_waiting { gap } else { SimDuration::ZERO });
+        let gap = if is_in_long_outage { gap } else { SimDuration::ZERO };
+        set_think_time_min(&mut self.world, gap);
     }
 }
