@@ -63,7 +63,7 @@ fn page_labels_the_hypothetical_design() {
     let folder = inputs();
     folder.expect("compare idea.toml kill.toml real.toml --runs 1 --out o --rto 1m", 0, "");
     let script =
-        "return [text('#conclusion'), text('#overview'), text('#warnings'), text('#annual')];";
+        "return [text('#conclusion'), text('#overview'), text('#notes'), text('#annual')];";
     let seen = probe(&folder.read("o/report.html"), script);
     let parts = ["real is the cheapest", "idea (hypothetical)", POINTER, "8.0 messages/write"];
     for (index, part) in parts.into_iter().enumerate() {

@@ -58,7 +58,12 @@ pub fn sentence(note: &Note, designs: usize) -> String {
 }
 
 /// The notes that affect the answer, and then the others or their number. Empty without notes.
-pub fn screen(notes: &Notes, NoteStyle { paint, designs, rest }: NoteStyle) -> String {
+pub fn screen(notes: &Notes, style: NoteStyle) -> String {
+    screen_with_limit(notes, style, SHOWN_MAX)
+}
+
+pub(crate) fn screen_with_limit(notes: &Notes, style: NoteStyle, shown_max: usize) -> String {
+    let NoteStyle { paint, designs, rest } = style;
     let (important, others): (Vec<_>, Vec<_>) = notes.iter().partition(|note| note.affects_answer);
     let list = |heading: &str, notes: &[&Note], ink: Ink| {
         let items = (1..).zip(notes).map(|(number, note)| {
@@ -73,7 +78,7 @@ pub fn screen(notes: &Notes, NoteStyle { paint, designs, rest }: NoteStyle) -> S
         }
     };
 
-    let shown = if rest.is_some() { important.len().min(SHOWN_MAX) } else { important.len() };
+    let shown = if rest.is_some() { important.len().min(shown_max) } else { important.len() };
     let mut text = list("Check before you rely on this", &important[..shown], Ink::Doubt);
     let hidden = important.len() - shown + others.len();
     match rest {

@@ -17,6 +17,10 @@ use crate::notes::{self, NoteStyle};
 use crate::run::text::TextOptions;
 use crate::{plots, pretty};
 
+const SCREEN_LINES: usize = 40;
+/// The lines that name the command and the report.
+const FOOTER_LINES: usize = 2;
+
 /// A finished comparison.
 pub struct CompareResults {
     pub evaluation: Evaluation,
@@ -137,8 +141,11 @@ impl CompareResults {
         };
 
         let style = NoteStyle::with_page(options.paint, assessment.designs.len(), options.details);
-        page += &notes::screen(&self.notes, style);
-        page.push('\n');
+        let notes = notes::screen(&self.notes, style) + "\n";
+        let lines = page.lines().count() + notes.lines().count() + FOOTER_LINES;
+        // The conclusion is at the top of a brief result, and must not scroll away.
+        let is_too_long = is_brief && SCREEN_LINES < lines;
+        page += &if is_too_long { notes::screen_with_limit(&self.notes, style, 1) } else { notes };
         if !is_brief {
             page += &text::digest_line(comparison.digest_of_digests(), options.paint);
         }
