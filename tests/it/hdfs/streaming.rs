@@ -1,10 +1,24 @@
 //! Durability, fencing and DataNode replacement in streamed files.
 
 use super::{assert_passed, has_event, run, sent};
+use crate::test_support::Case;
 
 #[test]
 fn hsync_survives_power_loss() {
     assert_passed(&run("streaming/hsync-power-loss", &[]));
+}
+
+#[test]
+fn unsynced_replacement_truncates_no_block() {
+    // The power fails while the DataNode that replaces dn2 is syncing its copy.
+    let faults = "fault=[{kind='kill',target='dn2',on={tracepoint='engine/disk-write'},for='1ms'},
+        {kind='power-loss',target='servers',for='1ms',\
+         on={tracepoint='hdfs-stream/pipeline-failed',after='3ms'}}]";
+    let sets = [faults, "run.jitter=0s", "topology.roles.datanode.count=4"];
+    let case = Case::load("../fuzz/hdfs-streaming", &sets).expect("a scenario");
+    for seed in 0..8 {
+        assert_eq!(case.run(seed).violations, [], "seed {seed}");
+    }
 }
 
 #[test]

@@ -212,7 +212,7 @@ key_table! {
         mechanism: "hdfs/datanodes",
     }
     /// Mean delay before a DataNode reports a received block (milliseconds). A faster writer must
-    /// retry closing its file. Raise it to about 2 for hosts whose processors are busy.
+    /// retry closing its file. A value of 1.15 ms fits hosts whose processors are busy.
     HADR_DATANODE_REPORT_WAKE: SimDuration {
         name: "hadr.datanode.report-wake",
         unit: Millis,

@@ -29,6 +29,8 @@ pub(super) struct Streaming {
     transfers: OrdMap<u64, transfer::Transfer>,
     /// Responses that wait for the disk.
     responses: OrdMap<u64, (Conn, StreamMessage)>,
+    /// The copies that become replicas when the disk answers.
+    unsynced_copies: OrdMap<u64, PoolBlock>,
     recoveries: Vec<recovery::Recovery>,
     /// The first half of a recovery command: the block and its current generation stamp.
     announced: Option<(PoolBlock, u64)>,
@@ -45,6 +47,7 @@ impl Streaming {
             receivers: OrdMap::new(),
             transfers: OrdMap::new(),
             responses: OrdMap::new(),
+            unsynced_copies: OrdMap::new(),
             recoveries: Vec::new(),
             announced: None,
             peers: IpcClient::new(tags::PEER_IPC),
@@ -82,6 +85,9 @@ impl Node {
                 self.on_packet_synced(arg, outcome, ctx);
             }
             Input::Disk(Tag { kind: tags::STREAM_DISK, arg }, outcome) => {
+                if let Some(block) = self.streaming.unsynced_copies.remove(&arg) {
+                    store::StreamStore::set_temporary(block, false, ctx);
+                }
                 match self.streaming.responses.remove(&arg) {
                     Some((conn, _)) if outcome == DiskOutcome::Failed => refuse(conn, ctx),
                     Some((conn, response)) => ctx.send::<StreamTransfer>(conn, response),

@@ -18,6 +18,8 @@ use crate::api::stream_transfer::StreamRecord;
 const DATA: &str = "stream-block";
 /// An empty file that marks a finalized replica, named by block and length.
 const FINALIZED: &str = "stream-block-length";
+/// An empty file that marks a copy which is still in upstream's `tmp` directory, named by block.
+const TEMPORARY: &str = "stream-block-temporary";
 const FIELD_BITS: u32 = 27;
 const FIELD_MASK: u64 = (1 << FIELD_BITS) - 1;
 const FIRST_BLOCK_ID: u64 = 1 << 30;
@@ -72,6 +74,10 @@ impl StreamStore {
             if store.get(block).is_some() && length <= store.length(block, ctx) {
                 store.finalize(block, length, ctx);
             }
+        }
+        for (block, _) in ctx.files(TEMPORARY).into_iter().map(parse_name) {
+            store.remove(block, ctx);
+            ctx.remove(file_name(TEMPORARY, block, 0));
         }
         store
     }
@@ -140,6 +146,12 @@ impl StreamStore {
 
     pub(super) fn sync(&self, block: PoolBlock, tag: Tag, ctx: &mut Ctx<'_>) {
         ctx.sync(self.data_file(block), tag);
+    }
+
+    /// A restart deletes a temporary replica.
+    pub(super) fn set_temporary(block: PoolBlock, is_temporary: bool, ctx: &mut Ctx<'_>) {
+        let marker = file_name(TEMPORARY, block, 0);
+        if is_temporary { create_empty(marker, ctx) } else { ctx.remove(marker) }
     }
 
     /// Truncates an open replica to `length` records and finalizes it.

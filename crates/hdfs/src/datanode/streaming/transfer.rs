@@ -8,6 +8,7 @@ use hadr_core::engine::network::flow::FlowProgress;
 use hadr_core::engine::process::{Conn, Tag, Timer};
 
 use super::refuse;
+use super::store::StreamStore;
 use crate::api::data_transfer::PoolBlock;
 use crate::api::datanode_protocol::ReplicaState;
 use crate::api::stream_transfer::{
@@ -139,7 +140,11 @@ impl Node {
         }
         let response = self.ready_message(block, ctx);
         if self.options.syncs_on_close {
+            // `BlockReceiver` syncs a copy before it moves it out of `tmp`. After a power loss,
+            // lease recovery would otherwise truncate the other replicas to this one's remains.
             let tag = self.respond_after_disk(conn, response);
+            StreamStore::set_temporary(block, true, ctx);
+            self.streaming.unsynced_copies.insert(tag.arg, block);
             self.replicas.streams.sync(block, tag, ctx);
         } else {
             ctx.send::<StreamTransfer>(conn, response);
