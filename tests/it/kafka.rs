@@ -138,6 +138,22 @@ fn producer_leaves_its_only_known_broker_only_if_it_rebootstraps() {
 }
 
 #[test]
+fn clients_leave_a_silent_site_only_after_the_rebootstrap_trigger() {
+    // The clients fetch their metadata while the partner's brokers are fenced.
+    let faults = "fault=[{kind='kill',target='rack:partner',at='0s',for='1ms'},
+                  {kind='power-loss',target='servers@site:main',at='10s',until='never'}]";
+    let stuck_runs = |trigger_ms| {
+        let key = "config.kafka-client.metadata.recovery.rebootstrap.trigger.ms";
+        let sets = [faults, "run.jitter=0s", "run.horizon=5m", &format!("{key}={trigger_ms}")];
+        let case = Case::load("../fuzz/kafka-stretched", &sets).expect("a scenario");
+        let is_stuck = |record: &Record| record.services.iter().any(|it| it.measure.rto.censored());
+        (0..8).map(|seed| case.run(seed)).filter(is_stuck).count()
+    };
+    assert!(0 < stuck_runs(0));
+    assert_eq!(stuck_runs(30_000), 0);
+}
+
+#[test]
 fn broker_without_a_name_cannot_be_reached_after_a_restart() {
     let rto_s = |restart: &str| {
         let fault =

@@ -289,6 +289,32 @@ pub(crate) const KEYS: [&str; 16] = [
     "fetch.max.wait.ms",
 ];
 
+/// Otherwise a producer keeps refreshing its metadata until it knows a second broker.
+const ONE_IN_SYNC: &str = "config.kafka.min.insync.replicas=1";
+
+/// The mirror fetches its metadata while the last of these brokers is alone, and then loses it.
+fn only_known_broker_lost([first, second, last]: [u32; 3]) -> String {
+    format!(
+        "fault=[{{kind='kill',target='broker{first}',at='0s',for='1ms'}},\
+         {{kind='kill',target='broker{second}',at='0s',for='1ms'}},\
+         {{kind='kill',target='broker{last}',at='20s',until='never'}}]"
+    )
+}
+
+#[test]
+fn mirror_leaves_its_only_known_broker_only_if_it_rebootstraps() {
+    for (client, brokers) in [("consumer", [1, 2, 3]), ("producer", [4, 5, 6])] {
+        let stalled_runs = |strategy| {
+            let set = format!("config.mirrormaker.{client}.metadata.recovery.strategy={strategy}");
+            let sets = [&only_known_broker_lost(brokers), &set, ONE_IN_SYNC, "run.jitter=0s"];
+            let case = load("../../fuzz/kafka-mirror", &sets);
+            (0..4).filter(|seed| lag(&case.run(*seed)).is_stalled).count()
+        };
+        assert!(0 < stalled_runs("none"), "{client}");
+        assert_eq!(stalled_runs("rebootstrap"), 0, "{client}");
+    }
+}
+
 #[test]
 #[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
@@ -315,6 +341,8 @@ fn every_key_has_effect() {
         "config.kafka.log.retention.ms=20000",
         "config.kafka.log.retention.ms=20000 config.kafka.log.roll.ms=5000",
         "config.kafka.log.segment.bytes=4096",
+        &only_known_broker_lost([1, 2, 3]),
+        &format!("{} {ONE_IN_SYNC}", only_known_broker_lost([4, 5, 6])),
     ];
     let variants = variants.map(|variant| (variant, digest(variant, "run.horizon=4m")));
     let (registry, mut inert) = (Registry::builtin(), Vec::new());

@@ -234,6 +234,15 @@ key_table! {
         sweep: (Recovery::None, Recovery::Rebootstrap),
         mechanism: "kafka/client",
     }
+    /// Time without metadata after which `rebootstrap` applies too (milliseconds). Clients have it
+    /// from 4.0, where it is 5 minutes. 0 means never.
+    METADATA_REBOOTSTRAP_TRIGGER: SimDuration {
+        name: "metadata.recovery.rebootstrap.trigger.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, SimDuration::ZERO)],
+        sweep: (s(1), s(300)),
+        mechanism: "kafka/client",
+    }
     /// Where a consumer without a valid offset begins: earliest, latest or none (it exits).
     AUTO_OFFSET_RESET: Reset {
         name: "auto.offset.reset",

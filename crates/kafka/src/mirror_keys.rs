@@ -7,7 +7,7 @@ use hadr_core::engine::SimDuration;
 use hadr_core::engine::config::{Unit, Value};
 use hadr_core::key_table;
 
-use crate::client_keys::Reset;
+use crate::client_keys::{Recovery, Reset};
 use crate::keys::{KAFKA_3_9, Limit, ms, s};
 
 /// Whether a copy is a topic of its own (`SOURCE.TOPIC`), or has the name of the original.
@@ -196,6 +196,24 @@ key_table! {
         zero: Refused,
         default: &[(KAFKA_3_9, s(30))],
         sweep: (s(2), s(60)),
+        mechanism: "kafka/mirror",
+    }
+    /// Whether the mirror bootstraps again if it reaches no known broker of the source: none or
+    /// rebootstrap.
+    CONSUMER_METADATA_RECOVERY_STRATEGY: Recovery {
+        name: "consumer.metadata.recovery.strategy",
+        unit: Plain,
+        default: &[(KAFKA_3_9, Recovery::None)],
+        sweep: (Recovery::None, Recovery::Rebootstrap),
+        mechanism: "kafka/mirror",
+    }
+    /// Whether the mirror bootstraps again if it reaches no known broker of the target: none or
+    /// rebootstrap.
+    PRODUCER_METADATA_RECOVERY_STRATEGY: Recovery {
+        name: "producer.metadata.recovery.strategy",
+        unit: Plain,
+        default: &[(KAFKA_3_9, Recovery::None)],
+        sweep: (Recovery::None, Recovery::Rebootstrap),
         mechanism: "kafka/mirror",
     }
     /// Time after which a record that cannot be written fails the task (milliseconds).

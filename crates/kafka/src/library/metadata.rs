@@ -2,6 +2,7 @@
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::Monotonic;
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 
 use crate::client_keys::{self as keys, Recovery};
@@ -24,6 +25,10 @@ pub(crate) struct Metadata {
     owner: u64,
     bootstrap: Bootstrap,
     recovery: Recovery,
+    /// Zero if the client has none.
+    rebootstrap_trigger: SimDuration,
+    /// When the client began to try for the metadata that it still lacks.
+    attempted_since: Option<Monotonic>,
     backoff: Backoff,
     max_age: SimDuration,
     pub(crate) view: ClusterView,
@@ -48,6 +53,8 @@ impl Metadata {
             owner: owner.into(),
             bootstrap,
             recovery: config.get(keys::METADATA_RECOVERY_STRATEGY),
+            rebootstrap_trigger: config.get(keys::METADATA_REBOOTSTRAP_TRIGGER),
+            attempted_since: None,
             backoff,
             max_age: config.get(keys::METADATA_MAX_AGE),
             view: ClusterView { brokers, ..ClusterView::default() },
@@ -64,6 +71,7 @@ impl Metadata {
         self.view =
             ClusterView { brokers: self.bootstrap.servers.clone(), ..ClusterView::default() };
         (self.asked, self.is_stale, self.unchanged) = (None, true, 0);
+        self.attempted_since = None;
     }
 
     pub(crate) const fn on_timer(&mut self, tag: Tag) {
@@ -94,7 +102,7 @@ impl Metadata {
                     self.unchanged = 1;
                 }
             }
-            (self.view, self.is_stale) = (view, false);
+            (self.view, self.is_stale, self.attempted_since) = (view, false, None);
             ctx.rearm(&mut self.expiry, self.max_age, Tag::with(tags::METADATA_AGE, self.owner));
         }
         self.is_backing_off = true;
@@ -130,21 +138,32 @@ impl Metadata {
         self.is_stale && !self.is_backing_off && self.asked.is_none()
     }
 
+    fn rebootstrap(&mut self, now: Monotonic) {
+        self.attempted_since = Some(now);
+        self.view.brokers.clone_from(&self.bootstrap.servers);
+        if self.bootstrap.are_names {
+            // Another cluster's leader epochs are unrelated to these.
+            self.view.leaders.clear();
+        }
+    }
+
     pub(crate) fn poll(&mut self, timeout: SimDuration, net: &mut Network, ctx: &mut Ctx<'_>) {
         if !self.needs_broker() {
             return;
         }
+        let (now, may_rebootstrap) = (ctx.now().monotonic, self.recovery == Recovery::Rebootstrap);
+        let waited = now.since(*self.attempted_since.get_or_insert(now));
+        let is_overdue = !self.rebootstrap_trigger.is_zero() && self.rebootstrap_trigger < waited;
+        if may_rebootstrap && is_overdue {
+            // KIP-1102. Connections to the old leaders would be preferred to any other broker.
+            self.view.leaders.iter_mut().for_each(|(_, leader)| *leader = None);
+            self.rebootstrap(now);
+        }
+
         // A broker that does not answer is tried again after a backoff that is far shorter than the
         // attempt. All are unavailable at once only if they refuse connections.
         let broker = self.least_loaded(net, ctx).or_else(|| {
-            if self.recovery != Recovery::Rebootstrap {
-                return None;
-            }
-            self.view.brokers.clone_from(&self.bootstrap.servers);
-            if self.bootstrap.are_names {
-                // Another cluster's leader epochs are unrelated to these.
-                self.view.leaders.clear();
-            }
+            may_rebootstrap.then(|| self.rebootstrap(now))?;
             self.least_loaded(net, ctx)
         });
         if let Some(link) = broker.map(|broker| Channel::Client.to(broker))

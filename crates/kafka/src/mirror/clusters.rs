@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use hadr_core::engine::config::Config;
+use hadr_core::engine::config::{Config, Unit, Value as _};
 use hadr_core::engine::{Ctx, SimDuration};
 use hadr_core::model::Population;
 
 use super::flow::Flow;
-use crate::client_keys::{self, Acks};
+use crate::client_keys::{self, Acks, Recovery};
 use crate::keys::{KAFKA_3_9, s};
 use crate::library::Library;
 use crate::library::metadata::Bootstrap;
@@ -59,9 +59,17 @@ pub(super) struct Side {
 }
 
 impl Side {
-    fn new(owner: u8, bootstrap: Bootstrap, topics: Topics, request_timeout: SimDuration) -> Side {
+    fn new(
+        owner: u8,
+        bootstrap: Bootstrap,
+        topics: Topics,
+        request_timeout: SimDuration,
+        recovery: Recovery,
+    ) -> Side {
         let timeout = format!("{}ns", request_timeout.as_nanos());
-        let config = Config::defaults(KAFKA_3_9).with(client_keys::REQUEST_TIMEOUT.name, &timeout);
+        let config = Config::defaults(KAFKA_3_9)
+            .with(client_keys::REQUEST_TIMEOUT.name, &timeout)
+            .with(client_keys::METADATA_RECOVERY_STRATEGY.name, &recovery.print(Unit::Plain));
         let library = Library::new(owner, bootstrap, &config);
         Side { library, topics: Arc::new(topics), request_timeout }
     }
@@ -131,15 +139,26 @@ impl Clusters {
         width: usize,
         config: &Config,
     ) -> Clusters {
-        let side = |owner, group, key| {
+        let side = |owner, group, timeout, recovery| {
             let servers = population.of_group(BROKER, group).map(|it| it.process).collect();
             let bootstrap = Bootstrap { servers, are_names: false };
-            Side::new(owner, bootstrap, Topics::of(population, group, width), config.get(key))
+            let topics = Topics::of(population, group, width);
+            Side::new(owner, bootstrap, topics, config.get(timeout), config.get(recovery))
         };
         Clusters {
             flow: flow.id,
-            source: side(0, flow.source, keys::CONSUMER_REQUEST_TIMEOUT),
-            target: side(1, flow.target, keys::PRODUCER_REQUEST_TIMEOUT),
+            source: side(
+                0,
+                flow.source,
+                keys::CONSUMER_REQUEST_TIMEOUT,
+                keys::CONSUMER_METADATA_RECOVERY_STRATEGY,
+            ),
+            target: side(
+                1,
+                flow.target,
+                keys::PRODUCER_REQUEST_TIMEOUT,
+                keys::PRODUCER_METADATA_RECOVERY_STRATEGY,
+            ),
             syncs_at: flow.syncs_at,
         }
     }
