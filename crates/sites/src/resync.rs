@@ -1,7 +1,9 @@
-//! Gives the scheduled DistCp jobs a new common snapshot after a failback.
+//! Gives a new common snapshot to the scheduled DistCp jobs that copy to the site which the
+//! applications have left, in a failover or a failback.
 //!
-//! The applications have modified the jobs' target, so `-diff` fails until a full run has succeeded
-//! after their last write there. That run deletes nothing, since another failover may overtake it.
+//! The applications have modified the jobs' target, so `-diff` cannot copy their directories until
+//! a full run has succeeded after their last write there. That run deletes nothing, since only the
+//! target has their last files, and another failover may overtake it.
 
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
@@ -59,10 +61,6 @@ impl Resync {
         self.jobs = jobs;
     }
 
-    pub(super) fn cancel(&mut self, ctx: &mut Ctx<'_>) {
-        self.schedule(Vec::new(), SimDuration::ZERO, ctx);
-    }
-
     /// Continues after a crash.
     pub(super) fn resume(&mut self, delay: SimDuration, ctx: &mut Ctx<'_>) {
         let owed = ctx.records::<Owed>(OWED_FILE).and_then(|file| file.last());
@@ -108,6 +106,6 @@ impl Resync {
             return self.postpone(ctx);
         }
         ctx.record(HistoryEvent::Noted { name: RESYNCHRONIZED.event_name(), fields: [0; 4] });
-        self.cancel(ctx);
+        self.schedule(Vec::new(), SimDuration::ZERO, ctx);
     }
 }

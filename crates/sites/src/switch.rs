@@ -43,6 +43,11 @@ impl Site {
         let jobs = self.copy_jobs.iter().filter(|(_, from)| from.is_none_or(|it| it == source));
         jobs.map(|(job, _)| *job).collect()
     }
+
+    /// Those of [`Self::jobs_from`] that run `distcp -diff` on a schedule.
+    pub(super) fn diff_jobs_from(&self, source: usize) -> Vec<ProcessId> {
+        self.jobs_from(source).into_iter().filter(|job| self.diff_jobs.contains(job)).collect()
+    }
 }
 
 /// Routes the clients of one group to a site.

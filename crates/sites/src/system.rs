@@ -155,7 +155,7 @@ pub(super) const CLIENTS_RESTARTED: TracepointSpec = TracepointSpec {
 pub(super) const CLIENT_RESTARTED: EventSpec =
     EventSpec { name: "sites/client-restarted", phrase: "restarted {0p}", headline: true };
 
-/// The last step of a failback has succeeded.
+/// The full DistCp runs that follow a failover or a failback have succeeded.
 pub(super) const RESYNCHRONIZED: EventSpec = EventSpec {
     name: "sites/resynchronized",
     phrase: "gave the scheduled DistCp jobs a new common snapshot",
@@ -298,7 +298,7 @@ const FAILBACK: CommandSpec = CommandSpec {
 /// The registry entry for site failover.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 11,
+    model_version: 12,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -390,7 +390,12 @@ impl SiteFailover {
         self.progress().is_committed = true;
         let steps = match self.progress().direction {
             Direction::Failover => {
-                self.resync.cancel(ctx);
+                // Reverse the replication of the applications' directories.
+                self.resync.schedule(
+                    plan.sites[from].diff_jobs_from(to),
+                    self.late_writes_end(),
+                    ctx,
+                );
                 ctx.tracepoint(const { MOVED.tracepoint() });
                 if plan.runbook.is_explicit {
                     Self::record(SWITCHED, to as u64 + 1, ctx);
@@ -399,10 +404,12 @@ impl SiteFailover {
             }
             Direction::Failback => {
                 // Resume copying in the original direction.
-                let mut jobs = plan.sites[from].jobs_from(to);
-                self.commands.copy(&jobs, &[], ctx);
-                jobs.retain(|job| plan.sites[from].diff_jobs.contains(job));
-                self.resync.schedule(jobs, self.late_writes_end(), ctx);
+                self.commands.copy(&plan.sites[from].jobs_from(to), &[], ctx);
+                self.resync.schedule(
+                    plan.sites[from].diff_jobs_from(to),
+                    self.late_writes_end(),
+                    ctx,
+                );
                 Self::record(FAILBACK_COMPLETED, 0, ctx);
                 &plan.runbook.failback
             }
