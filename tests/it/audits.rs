@@ -34,6 +34,69 @@ fn restore_loses_overwritten_changes_since_the_dump() {
     }
 }
 
+const KUBERNETES: &str =
+    "etcd = 1, kube-apiserver = 1, kube-controller-manager = 1, kube-scheduler = 1, kubelet = 1";
+
+/// The services that are audited from a log, each with its roles and the one that stores its data.
+const LOGGED: [(&str, &str, &str); 7] = [
+    ("etcd-shared", "etcd = 3", "etcd"),
+    ("hdfs-shared", "namenode = 1", "namenode"),
+    ("kube-api-shared", KUBERNETES, "etcd"),
+    ("kube-job", KUBERNETES, "etcd"),
+    ("kudu-shared", "kudu-master = 1, kudu-tserver = 3", "kudu-tserver"),
+    ("zk-session", "zookeeper = 3", "zookeeper"),
+    ("zk-shared", "zookeeper = 1", "zookeeper"),
+];
+
+fn logged_run(service: &str, roles: &str, fault: &str) -> Record {
+    let design = format!(
+        "run = {{ warm_up = '60s', horizon = '30m', jitter = '0s' }}\n\
+         topology.roles = {{ {roles} }}\n\
+         workload = [{{ service = '{service}', clients = 2, pace = '2s' }}]\n\
+         fault = [{{ {fault}, at = '3m' }}]\n"
+    );
+    let folder = Folder::new();
+    Simulation::builder(&folder.file("logged.toml", &design)).load().unwrap().run(0).unwrap()
+}
+
+#[test]
+fn restore_loses_writes_that_cannot_be_read_back() {
+    for (service, roles, store) in LOGGED {
+        let restore = format!("kind = 'restore', target = '{store}', taken = '1m'");
+        let record = logged_run(service, roles, &restore);
+        let loss = record.services[0].measure.loss.expect(service);
+        // The restore removes two minutes, and the first write may come some seconds into them.
+        assert!((105..=121).contains(&(loss.span().as_millis() / 1_000)), "{service}: {loss:?}");
+        let claim = format!("{service} lost {} acknowledged writes", loss.lost_ops);
+        assert!(record.violations.iter().any(|it| it.claim == claim), "{service}");
+        assert!(!ServiceRecord::writes_without_audit(service));
+    }
+}
+
+#[test]
+fn restart_loses_no_logged_write() {
+    for (service, roles, store) in LOGGED {
+        let record =
+            logged_run(service, roles, &format!("kind = 'kill', target = '{store}', for = '5s'"));
+        let loss = record.services[0].measure.loss.expect(service);
+        assert_eq!((loss.unaudited, loss.lost_ops), (0, 0), "{service}");
+    }
+}
+
+#[test]
+fn log_gives_no_rpo_if_its_store_is_down_or_abandoned() {
+    let down =
+        logged_run("zk-shared", "zookeeper = 1", "kind = 'kill', target = 'zk1', until = 'never'");
+    let workload =
+        "workload=[{service='hdfs-shared',clients=1,pace='2s',on='site:users',group='data'}]";
+    let abandoned = Simulation::builder("builtin/fuzz/site-failover.toml").set(workload);
+    for record in [down, abandoned.load().unwrap().run(0).unwrap()] {
+        let loss = record.services[0].measure.loss.unwrap();
+        assert!(loss.rpo.is_none() && 0 < loss.unaudited, "{loss:?}");
+        assert_ne!(record.verdict(), Verdict::Passed);
+    }
+}
+
 #[test]
 fn every_bundled_writer_is_read_back() {
     let registry = hadr_core::model::Registry::builtin();

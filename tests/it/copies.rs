@@ -13,6 +13,8 @@ use crate::cli::Folder;
 use crate::test_support::Case;
 
 const PROPERTY: &str = "copy/catches-up";
+/// The design of `link-returns`, without the expectations for which a run waits.
+const UNLIMITED: &str = "../../fuzz/replication";
 const LINK_RETURNS: &str = "run builtin/cases/copies/link-returns.toml";
 
 fn run(case: &str, sets: &[&str]) -> Record {
@@ -85,7 +87,7 @@ fn objectives_limit_every_copy_or_a_named_one() {
 #[test]
 fn healthy_periodic_job_does_not_lengthen_a_run() {
     let brief = "fault=[{kind='kill',target='metastore',at='1s',for='1s'}]";
-    let rare = run("link-returns", &[brief, "config.hdfs.hadr.distcp.interval=3600"]);
+    let rare = run(UNLIMITED, &[brief, "config.hdfs.hadr.distcp.interval=3600"]);
     assert_eq!(rare.verdict(), Verdict::Passed);
     assert!(0 < lag(&rare, "distcp1").backlog_at_end);
     assert!(rare.ended_at.since_start() < SimDuration::from_secs(300));
@@ -99,6 +101,82 @@ fn copy_that_is_cut_off_for_good_only_reports_its_lag() {
     );
     assert_eq!(record.violations, []);
     assert!(lag(&record, "db2").is_unusual(lag(&record, "db2").lag_at_end));
+}
+
+#[test]
+fn objective_waits_for_the_next_run_of_a_periodic_job() {
+    let verdict = |fault: &str, horizon: &str| {
+        let sets = [
+            "config.hdfs.hadr.distcp.interval=600",
+            "objectives=['distcp.copy_lag < 15m']",
+            &format!("fault=[{{{fault},at='1s',until='never'}}]"),
+            &format!("run.horizon={horizon}"),
+        ];
+        run(UNLIMITED, &sets).verdict()
+    };
+    for blocking in [
+        "kind='network-partition',target='site:remote'",
+        "kind='kill',target='distcp1'",
+        "kind='disk-full',target='dn2'",
+    ] {
+        assert!(matches!(verdict(blocking, "40m"), Verdict::Violated(_)), "{blocking}");
+    }
+    assert!(matches!(verdict("kind='kill',target='distcp1'", "5m"), Verdict::Inconclusive(_)));
+    assert_eq!(verdict("kind='kill',target='dbbackup1'", "40m"), Verdict::Passed);
+}
+
+#[test]
+fn comparison_waits_for_a_limited_copy_like_a_single_run() {
+    let folder = Folder::new();
+    folder.file(
+        "design.toml",
+        "include = 'builtin/fuzz/replication.toml'\nobjectives = ['distcp.copy_lag < 15m']\n\
+         config.hdfs.hadr.distcp.interval = 600",
+    );
+    folder.file(
+        "lost.toml",
+        "fault = [{ kind = 'kill', target = 'distcp', at = '1s', until = 'never' }]",
+    );
+    let (status, text) = folder.run("compare design.toml lost.toml --runs 1 --details");
+    assert!(status == 1 && text.contains("a copy stalled"), "{text}");
+}
+
+#[test]
+fn lag_grows_while_the_source_takes_no_writes() {
+    // The writers pause directly after the link has failed for three minutes.
+    let pause = "{kind='stop',target='hbase-write',at='10s',for='6m'}";
+    let record = with_fault("hbase-link-returns", pause).run(0);
+    let lag = lag(&record, "hbasepeer1");
+    assert!((175_000..320_000).contains(&lag.lag_max.as_millis()), "{lag:?}");
+}
+
+#[test]
+fn site_that_took_over_copies_the_moved_files_back() {
+    let run = |more_faults: &str, objectives: &str| {
+        let isolated = "{kind='network-partition',target='site:main',at='1s',for='10m'}";
+        let sets = [
+            &format!("fault=[{isolated}{more_faults}]"),
+            &format!("objectives=[{objectives}]"),
+            "run.warm_up=6m",
+            "config.hdfs.hadr.distcp.interval=120",
+        ];
+        run("../sites/active-active/base", &sets)
+    };
+    let limit = "'distcp2.copy_lag < 30m'";
+    let misses_limit =
+        |record: &Record| record.violations.iter().any(|it| it.property == "objective");
+
+    let (plain, limited) = (run("", ""), run("", limit));
+    let reverse = lag(&plain, "distcp2");
+    assert!(lag(&plain, "distcp1").is_stopped && !reverse.is_stopped);
+    assert!(reverse.is_unusual(reverse.lag_max) && !reverse.is_unusual(reverse.lag_at_end));
+    assert!(!misses_limit(&limited));
+    // Waiting for the copy must not salvage the writes that the failover left behind.
+    assert_eq!((limited.ended_at, &limited.services), (plain.ended_at, &plain.services));
+
+    // Without a controller, nothing requests the full run, and `-diff` skips those files.
+    let no_controller = ",{kind='kill',target='site-failover',at='9m',until='never'}";
+    assert!(misses_limit(&run(no_controller, limit)));
 }
 
 #[test]

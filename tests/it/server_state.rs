@@ -183,23 +183,25 @@ fn longer_horizon_is_advised_only_if_the_fault_ends() {
 
 #[test]
 fn objective_on_unmeasured_harm_is_inconclusive() {
+    const YARN: &str = "resourcemanager = 1, nodemanager = 1";
     for (roles, service, objective, verdict) in [
-        ("zookeeper = 1", "zk-session", "lost_acked = 0", "inconclusive"),
+        ("zookeeper = 1", "zk-session", "lost_acked = 0", "passed"),
         ("database = 1, metastore = 1", "hive-insert", "lost_acked = 0", "passed"),
         ("namenode = 1", "hdfs-meta-write", "stale_reads = 0", "inconclusive"),
         ("namenode = 1", "hdfs-meta-read", "stale_reads = 0", "passed"),
         ("namenode = 1", "hdfs-meta-read", "conflicting_writes = 0", "inconclusive"),
         ("namenode = 1", "hdfs-meta-read", "staleness < 1s", "inconclusive"),
-        ("namenode = 1", "hdfs-shared", "rpo < 1s", "inconclusive"),
+        ("namenode = 1", "hdfs-shared", "rpo < 1s", "passed"),
+        (YARN, "yarn-job", "yarn-job.rpo < 1s", "inconclusive"),
     ] {
         let result = run(&scenario(roles, service, "", &format!("objectives = ['{objective}']")));
         assert_eq!(result["verdict"], verdict, "{service}: {objective}");
         assert_eq!(result["gaps"].to_string().contains("not measured"), verdict != "passed");
     }
 
-    let sessions = scenario("zookeeper = 1", "zk-session", "", "");
-    assert!(output(&sessions, "--format=text").contains("not measured"));
-    assert_eq!(run(&sessions)["services"]["zk-session"]["not_measured"][0], "rpo_s");
+    let jobs = scenario(YARN, "yarn-job", "", "");
+    assert!(output(&jobs, "--format=text").contains("not measured"));
+    assert_eq!(run(&jobs)["services"]["yarn-job"]["not_measured"][0], "rpo_s");
 }
 
 #[test]

@@ -130,9 +130,11 @@ pub(crate) const WAL_TRUNCATED: EventSpec = EventSpec {
     phrase: "cannot replicate the end of a WAL file, which its DataNodes lost before syncing it",
     headline: true,
 };
+/// The third field is upstream's `ageOfLastShippedOp`. The phrase omits it, because it runs from
+/// an edit's timestamp to the peer's response, and would contradict the measured lag.
 pub(crate) const BACKLOG_SHIPPED: EventSpec = EventSpec {
     name: "hbase/backlog-shipped",
-    phrase: "shipped a backlog of {1} edits to peer {0p}; the oldest waited {2s} s",
+    phrase: "shipped a backlog of {1} edits to peer {0p}",
     headline: true,
 };
 pub(crate) const QUEUE_CLAIMED: EventSpec = EventSpec {

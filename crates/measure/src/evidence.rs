@@ -113,7 +113,7 @@ pub struct MirrorLag {
     pub is_local: bool,
     /// Whether none of its processes was running at the end.
     pub is_down: bool,
-    /// The longest span of acknowledged writes that the copy lacked. It is the RPO that a loss of
+    /// The greatest age of an acknowledged write that the copy lacked. It is the RPO that a loss of
     /// the source would have had then.
     pub lag_max: SimDuration,
     /// The most writes that the copy lacked.
@@ -126,6 +126,8 @@ pub struct MirrorLag {
     pub is_stopped: bool,
     /// Whether it made no progress after the faults had ended.
     pub is_stalled: bool,
+    /// Whether the run ended less than a cycle after the last fault, so that the lag may grow.
+    pub is_lower_bound: bool,
     /// Why it was behind at the end, if that is known.
     pub cause: Option<String>,
 }

@@ -2,7 +2,7 @@
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
-use hadr_core::history::{OpId, ServiceName};
+use hadr_core::history::{OpId, Outcome, ServiceName};
 
 use crate::Measures;
 use crate::service_level::{Circumstances, PhaseFields, ServiceLevel};
@@ -32,6 +32,23 @@ pub fn is_stranded(measures: &Measures, client: ProcessId) -> bool {
 /// Returns the client's unaudited writes that were acknowledged up to `until`.
 pub fn unaudited_writes(measures: &Measures, client: ProcessId, until: SimTime) -> Vec<OpId> {
     measures.losses.iter().flat_map(|loss| loss.unaudited(client, until)).collect()
+}
+
+/// Adds a write that the history does not mark as one. Call in the order of acknowledgement.
+/// `is_present` is `None` if the audit could not tell.
+pub fn add_audited_write(
+    measures: &mut Measures,
+    service: ServiceName,
+    op: OpId,
+    acknowledged_at: SimTime,
+    is_present: Option<bool>,
+) {
+    let loss = &mut measures.losses[service.0 as usize];
+    loss.on_invoked(op, 0);
+    loss.on_ended(acknowledged_at, op, Outcome::Served);
+    if let Some(is_present) = is_present {
+        loss.on_audited(op, is_present);
+    }
 }
 
 /// Measures a service against the service level.

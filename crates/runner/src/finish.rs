@@ -96,6 +96,7 @@ impl Session {
             self.audit();
         }
         self.inspect();
+        self.measure_logged_writes(&before);
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
         // The fuzzer judges the copies only of a run that has no other violation.
@@ -155,6 +156,7 @@ impl Session {
     fn record(&mut self, end: SimTime, before: Measured) -> Record {
         self.world.catch_up(); // Include fast-forwarded events in the counts.
         let (mut violations, mut gaps) = self.oracle.clone().finish(end);
+        violations.extend(self.log_audit_violations());
         self.judge_liveness(end, &mut violations, &mut gaps);
         let name = |process| self.world.process_name(process).to_string();
         let measured = self.measures.clone().finish(end);

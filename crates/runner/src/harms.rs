@@ -2,20 +2,19 @@
 
 use hadr_scenario::model::{Measure, Objective};
 
+use crate::log_audit::AUDITED;
 use crate::record::{Record, ResourceRecord, ServiceRecord};
 
-/// The services that have no RPO of their own. Each has the audited services that write to the same
-/// store.
+/// The services that can lack an RPO of their own, each with the audited services that write to the
+/// same store. Those of [`AUDITED`] lack it in old stored runs, and in a model without a log.
 const UNAUDITED_WRITERS: [(&str, &[&str]); 8] = [
-    // A lost update of a register violates linearizability, but a deletion leaves nothing to count.
     ("etcd-shared", &["etcd-write"]),
     ("hdfs-shared", &["hdfs-meta-write", "hdfs-write"]),
     ("kube-api-shared", &["kube-api-write"]),
-    ("kudu-shared", &["kudu-upsert"]),
-    ("zk-shared", &["zk-write"]),
-    // These delete what they have written before they acknowledge it, or directly afterwards.
     ("kube-job", &["kube-api-write"]),
+    ("kudu-shared", &["kudu-upsert"]),
     ("zk-session", &["zk-write"]),
+    ("zk-shared", &["zk-write"]),
     // Each job's submission is audited as a request of the other service.
     ("yarn-job", &["yarn-submit"]),
 ];
@@ -48,12 +47,14 @@ impl ServiceRecord {
     /// writes are then not measured, whereas a service that only reads has none.
     pub fn has_unaudited_writes(&self) -> bool {
         let is_old = 0 < self.measure.acked && FORMERLY_UNAUDITED.contains(&self.name.as_str());
-        self.measure.loss.is_none() && (is_old || ServiceRecord::writes_without_audit(&self.name))
+        let is_listed = UNAUDITED_WRITERS.iter().any(|(name, _)| *name == self.name);
+        self.measure.loss.is_none() && (is_old || is_listed)
     }
 
-    /// Like [`Self::has_unaudited_writes`], for the service of this name.
+    /// Whether the service of this name writes data that no run audits.
     pub fn writes_without_audit(service: &str) -> bool {
         UNAUDITED_WRITERS.iter().any(|(name, _)| *name == service)
+            && AUDITED.iter().all(|audited| audited.service != service)
     }
 
     /// Whether the service reads data, but none of its reads could show how old that data is.

@@ -24,6 +24,7 @@ pub mod internal;
 mod job_totals;
 pub mod lineage;
 pub mod livelock;
+mod log_audit;
 pub mod monitor;
 pub mod objectives;
 mod outage_lines;

@@ -62,6 +62,9 @@ impl Objectives {
         }
 
         let (violations, gaps) = self.of_run(record);
+        // A cached run has evaluated the objectives on its copies already.
+        record.violations.retain(|violation| !violations.contains(violation));
+        record.gaps.retain(|gap| !gaps.contains(gap));
         record.violations.extend(violations);
         record.gaps.extend(gaps);
     }
@@ -187,10 +190,15 @@ fn evaluate(
         let service = record.services.iter().find(|service| service.name == name);
         service.is_some_and(|service| record.missing_evidence(service).is_some())
     };
+    let ends_within_cycle = |record| copies_of(record, objective).any(|lag| lag.is_lower_bound);
     match bound.holds(value) {
         _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
         false if value.is_none() && is_missed_by_old_data(objective, longest.1) => {
             let measured = "a loss of data that existed before the run".to_owned();
+            Evaluation::Missed { measured, at: record.ended_at }
+        }
+        false if value.is_none() && objective.of_copy().is_some() => {
+            let measured = "no limit, because a copy stalled or skipped writes".to_owned();
             Evaluation::Missed { measured, at: record.ended_at }
         }
         false => Evaluation::Missed { measured: format_value(measure, value), at: record.ended_at },
@@ -216,6 +224,9 @@ fn evaluate(
             && records.iter().any(lacks_evidence) =>
         {
             Evaluation::Inconclusive("the service may have been down for longer than the run shows")
+        }
+        true if bound.high.is_some() && records.iter().any(ends_within_cycle) => {
+            Evaluation::Inconclusive("the run ended within a copy's cycle; increase run.horizon")
         }
         true => unmeasured
             .filter(|_| bound.high.is_some())
@@ -315,10 +326,7 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
 /// `Some(None)` is censored.
 fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
     if let Some(limit) = objective.of_copy() {
-        let is_named = |lag: &&MirrorLag| {
-            limit.copy.is_none_or(|name| name == lag.mirror || name == lag.role())
-        };
-        return copy_value(record.evidence().mirror_lags.iter().filter(is_named), limit.is_backlog);
+        return copy_value(copies_of(record, objective), limit.is_backlog);
     }
     let named =
         |service: &&ServiceRecord| service.name == objective.service.as_deref().unwrap_or(first);
@@ -371,6 +379,17 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         Measure::StaleReads => sum(&mut found().map(|brain| brain.stale_reads)),
         Measure::ConflictingWrites => sum(&mut found().map(|brain| brain.conflicting_writes)),
     }
+}
+
+/// The copies that an objective limits.
+fn copies_of<'a>(
+    record: &'a Record,
+    objective: &'a Objective,
+) -> impl Iterator<Item = &'a MirrorLag> {
+    let limit = objective.of_copy();
+    record.evidence().mirror_lags.iter().filter(move |lag| {
+        limit.is_some_and(|it| it.copy.is_none_or(|name| name == lag.mirror || name == lag.role()))
+    })
 }
 
 /// The worst lag or backlog. That of a stalled copy has no limit, nor has a write that it skipped.

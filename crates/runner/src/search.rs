@@ -230,6 +230,9 @@ impl Session {
         let livelock = self.livelock();
         let oracle = std::mem::replace(&mut self.oracle, Oracle::new(Default::default()));
         let (mut violations, mut gaps) = oracle.finish(ended_at);
+        if is_clean {
+            violations.extend(self.log_audit_violations());
+        }
         coverage.mechanisms = self.judge_liveness(ended_at, &mut violations, &mut gaps);
         let abort = self.mechanism_of_abort();
         coverage.mechanisms.extend(abort.map(|mechanism| (crate::internal::COMPLETION, mechanism)));

@@ -48,6 +48,8 @@ pub(super) struct Ledger {
     last_copied: SimTime,
     /// When a fault began or ended, the applications moved, or the copy was started.
     last_disturbed: SimTime,
+    /// The first acknowledgement since `last_disturbed`.
+    resumed_at: Option<SimTime>,
     last_progress: SimTime,
     /// The only server whose writes count, if one has taken over.
     source: Option<ProcessId>,
@@ -74,6 +76,7 @@ impl Ledger {
             first_source: None,
             last_copied: SimTime::START,
             last_disturbed: warm_up_end,
+            resumed_at: None,
             last_progress: SimTime::START,
             source: None,
             followed: None,
@@ -86,6 +89,14 @@ impl Ledger {
 
     pub(super) fn on_disturbed(&mut self, at: SimTime) {
         self.last_disturbed = self.last_disturbed.max(at);
+        self.resumed_at = None;
+    }
+
+    /// Call before a write arrives. The oldest one has aged even if its source took no others.
+    pub(super) fn measure_wait(&mut self, at: SimTime) {
+        if let Some(oldest) = self.oldest().filter(|_| self.warm_up_end <= at) {
+            self.lag_max = self.lag_max.max(at.since(oldest));
+        }
     }
 
     pub(super) fn on_event(
@@ -133,6 +144,9 @@ impl Ledger {
         }
         self.last_due = Some((at, by));
         self.first_source.get_or_insert(by);
+        if self.last_disturbed <= at {
+            self.resumed_at.get_or_insert(at);
+        }
         let is_held = self.held.get(&log).is_some_and(|held| position <= *held);
         if !is_held && !self.waiting.contains_key(&write) {
             self.waiting.insert(write, at);
@@ -214,6 +228,11 @@ impl Ledger {
     /// Whether the source has acknowledged a write since the last disturbance.
     pub(super) fn has_working_source(&self) -> bool {
         self.last_due.is_some_and(|(at, _)| self.last_disturbed <= at)
+    }
+
+    /// Whether it is too early for a write from after the last disturbance to be overdue.
+    pub(super) fn is_in_first_cycle(&self, now: SimTime) -> bool {
+        self.resumed_at.is_some_and(|at| now.since(at) <= self.usual_wait())
     }
 
     /// Whether the copy is working off its backlog.
@@ -306,6 +325,15 @@ mod tests {
         assert!(!ledger.is_behind(at(915)) && ledger.is_behind(at(916)));
         ledger.on_disturbed(at(1_000));
         assert!(!ledger.is_stalled(at(2_259)) && ledger.is_stalled(at(2_260)));
+    }
+
+    #[test]
+    fn first_cycle_starts_with_the_first_write_after_a_fault() {
+        let mut ledger = ledger(900);
+        feed(&mut ledger, &[(10, COPY_DUE, [1, 0, 0])]);
+        ledger.on_disturbed(at(100));
+        feed(&mut ledger, &[(130, COPY_DUE, [2, 0, 0]), (160, COPY_DUE, [3, 0, 0])]);
+        assert!(ledger.is_in_first_cycle(at(1_035)) && !ledger.is_in_first_cycle(at(1_036)));
     }
 
     #[test]

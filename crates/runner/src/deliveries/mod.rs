@@ -12,7 +12,7 @@ use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, ResourceName};
 use hadr_core::model::Population;
 use hadr_measure::evidence::Consumption;
-use hadr_status::delivery::{CONSUMED, CopySpec, PASSED, copy_specs, is_of_copy};
+use hadr_status::delivery::{CONSUMED, COPIED, CopySpec, PASSED, copy_specs, is_of_copy};
 
 use self::consumers::Group;
 use self::ledger::Ledger;
@@ -31,6 +31,7 @@ pub(super) struct Deliveries {
     copies: OrdMap<ProcessId, Ledger>,
     groups: OrdMap<ProcessId, Group>,
     routes: OrdMap<ResourceName, Route>,
+    last_move: Option<SimTime>,
 }
 
 fn process_of(field: u64) -> ProcessId {
@@ -45,6 +46,7 @@ impl Deliveries {
             copies: copy_specs(population).map(ledger).collect(),
             groups: OrdMap::new(),
             routes: OrdMap::new(),
+            last_move: None,
         }
     }
 
@@ -56,8 +58,19 @@ impl Deliveries {
     pub(super) fn on_routed(&mut self, at: SimTime, applications: ResourceName, to: ProcessId) {
         let route = self.routes.entry(applications).or_insert(Route { first: to, current: to });
         if std::mem::replace(&mut route.current, to) != to {
+            self.last_move = Some(at);
             self.on_fault_changed(at);
         }
+    }
+
+    /// A server of each site to which applications have failed over.
+    fn takeovers(&self) -> impl Iterator<Item = ProcessId> {
+        self.routes.values().filter(|route| route.current != route.first).map(|route| route.current)
+    }
+
+    /// When applications last moved to another site.
+    pub(super) const fn last_move(&self) -> Option<SimTime> {
+        self.last_move
     }
 
     pub(super) fn on_event(&mut self, entry: &Stamped, name: EventName, fields: [u64; 4]) {
@@ -66,7 +79,12 @@ impl Deliveries {
         if is_of_copy(name) {
             let copy = process_of(subject);
             let unlisted = || Ledger::new(CopySpec::continuous(copy, "record"), zero);
+            // What arrives from an abandoned site is a salvage, and no longer a copy's delay.
+            let ends_a_wait = name == COPIED.event_name() && self.takeovers().next().is_none();
             let ledger = self.copies.entry(copy).or_insert_with(unlisted);
+            if ends_a_wait {
+                ledger.measure_wait(entry.at);
+            }
             ledger.on_event(entry.at, entry.by, name, values);
         } else if name == CONSUMED.event_name() {
             let group = self.groups.entry(process_of(subject)).or_default();

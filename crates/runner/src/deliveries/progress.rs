@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use hadr_core::engine::core::Lifecycle;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Placed;
 use hadr_faults::Kind;
 use hadr_measure::evidence::MirrorLag;
 use hadr_oracle::internal::to_milliseconds;
 use hadr_oracle::service::acked_writes;
 use hadr_oracle::{Gap, Property, Violation};
+use hadr_scenario::model::Objective;
 
 use super::ledger::{Cause, Ledger};
 use super::process_of;
@@ -51,57 +53,117 @@ impl CopyResults {
 }
 
 impl Session {
-    /// Whether a copy is behind and may still recover. No client would notice that.
+    /// Whether the run must continue for a copy. No client would notice one that is behind.
     pub(crate) fn awaits_copy(&self) -> bool {
-        let now = self.now();
-        let mut copies = self.deliveries.copies.values();
-        copies.any(|copy| copy.is_behind(now) && !copy.is_stalled(now) && self.must_catch_up(copy))
+        !self.is_failed_over() && self.has_undecided_copy()
     }
 
-    /// A site failover suspends replication until the failback. If a run waited for a copy then,
-    /// other jobs would bring the writes that were left behind, and the audit would miss the loss.
+    /// Whether more time could change the property's result for a copy, or an objective's.
+    fn has_undecided_copy(&self) -> bool {
+        let now = self.now();
+        self.deliveries.copies.values().any(|copy| {
+            let is_limited = || self.has_objective(copy) && self.should_be_copying(copy);
+            match copy.is_behind(now) {
+                true => !copy.is_stalled(now) && (self.must_catch_up(copy) || is_limited()),
+                // A periodic job that can never run again looks healthy until its cycle is over.
+                false => copy.is_in_first_cycle(now) && is_limited(),
+            }
+        })
+    }
+
+    fn has_objective(&self, copy: &Ledger) -> bool {
+        let bounds = self.scenario.objectives.iter().chain(&self.scenario.expect.measures);
+        bounds.filter_map(Objective::of_copy).any(|limit| {
+            let placed = self.population.of_process(copy.spec.process);
+            limit
+                .copy
+                .is_none_or(|name| placed.is_some_and(|it| it.name == name || it.role == name))
+        })
+    }
+
     fn is_failed_over(&self) -> bool {
-        self.deliveries.routes.values().any(|route| route.current != route.first)
+        self.deliveries.takeovers().next().is_some()
+    }
+
+    /// After a site failover, only the copies from the site that took over have a duty.
+    fn is_suspended(&self, copy: &Ledger) -> bool {
+        let source = copy.last_due.and_then(|(_, source)| self.population.of_process(source));
+        let has_source = |server: &Placed| {
+            source.is_some_and(|source| match source.group {
+                Some(_) => source.group == server.group,
+                // The servers of a database have no group.
+                None => self.site_of(source.process) == self.site_of(server.process),
+            })
+        };
+        let mut takeovers =
+            self.deliveries.takeovers().flat_map(|it| self.population.of_process(it));
+        self.is_failed_over() && !takeovers.any(has_source)
+    }
+
+    fn site_of(&self, process: ProcessId) -> Option<usize> {
+        let rack = self.population.of_process(process)?.rack;
+        Some(self.scenario.topology.racks.get(rack.0 as usize)?.site)
+    }
+
+    /// Waits for the copies in a fork of a run that has failed over. In the run itself, other jobs
+    /// would meanwhile bring the writes that were left behind, and the audit would miss the loss.
+    fn continued_for_copies(&self) -> Option<Session> {
+        let can_wait = |run: &Session| {
+            run.now() < run.horizon() && run.world.limit_hit().is_none() && run.has_undecided_copy()
+        };
+        // The fuzzer ignores the copies of a run that has another violation.
+        let is_ignored = self.ends_when_violated && self.oracle.violated();
+        let mut fork =
+            (self.is_failed_over() && !is_ignored && can_wait(self)).then(|| self.clone())?;
+        while can_wait(&fork) {
+            fork.advance(fork.horizon().min(fork.now() + SimDuration::from_secs(1)));
+        }
+        Some(fork)
     }
 
     /// Call before the audit.
     pub(crate) fn judge_copies(&self) -> CopyResults {
-        let (now, mut results) = (self.now(), CopyResults::default());
-        let copies = self.deliveries.copies.values();
-        for copy in copies.filter(|copy| copy.has_started && copy.last_due.is_some()) {
-            let mut lag = self.lag_of(copy);
-            if self.must_catch_up(copy) {
-                lag.is_stalled = copy.is_stalled(now);
-                if let Some(claim) = claim(copy, &lag) {
-                    let property = CATCHES_UP.name;
-                    let violation = Violation { property, at: now, claim, evidence: Vec::new() };
-                    results.violations.push((violation, lag.cause.is_some()));
-                } else if copy.is_behind(now) && !copy.is_advancing(now) {
-                    let name = &lag.mirror;
-                    let what = format!("the run ended before {name} resumed; increase run.horizon");
-                    results.gaps.push(Gap::Unseen { what });
-                }
-            } else if self.should_be_copying(copy) {
-                // The run does not wait for a copy that a permanent fault holds up, but its lag
-                // would keep growing.
-                lag.is_stalled = copy.is_behind(now) && !copy.is_advancing(now);
+        let (fork, mut results) = (self.continued_for_copies(), CopyResults::default());
+        for (process, copy) in self.deliveries.copies.iter() {
+            if copy.has_started && copy.last_due.is_some() {
+                let run = fork.as_ref().filter(|_| self.should_be_copying(copy)).unwrap_or(self);
+                run.judge_copy(&run.deliveries.copies[process], self.now(), &mut results);
             }
-            results.lags.push(lag);
         }
         results
+    }
+
+    /// `end` is the end of the run of which this may be a fork.
+    fn judge_copy(&self, copy: &Ledger, end: SimTime, results: &mut CopyResults) {
+        let (now, mut lag) = (self.now(), self.lag_of(copy));
+        if self.must_catch_up(copy) {
+            lag.is_stalled = copy.is_stalled(now);
+            if let Some(claim) = claim(copy, &lag) {
+                let property = CATCHES_UP.name;
+                let violation = Violation { property, at: end, claim, evidence: Vec::new() };
+                results.violations.push((violation, lag.cause.is_some()));
+            } else if copy.is_behind(now) && !copy.is_advancing(now) {
+                let name = &lag.mirror;
+                let what = format!("the run ended before {name} resumed; increase run.horizon");
+                results.gaps.push(Gap::Unseen { what });
+            }
+        } else if self.should_be_copying(copy) {
+            // Without an objective, the run does not wait for a copy that a permanent fault holds
+            // up, but its lag would keep growing.
+            lag.is_stalled = copy.is_behind(now) && !copy.is_advancing(now);
+        }
+        results.lags.push(lag);
     }
 
     fn lag_of(&self, copy: &Ledger) -> MirrorLag {
         let (process, mut lag) = (copy.spec.process, copy.measured());
         self.world.process_name(process).clone_into(&mut lag.mirror);
         lag.role = self.population.of_process(process).map(|placed| placed.role.clone());
-        let site = |process| {
-            let rack = self.population.of_process(process)?.rack;
-            Some(self.scenario.topology.racks.get(rack.0 as usize)?.site)
-        };
-        lag.is_local = copy.first_source.is_some_and(|source| site(source) == site(process));
+        lag.is_local =
+            copy.first_source.is_some_and(|it| self.site_of(it) == self.site_of(process));
         lag.is_down = !copy.spec.workers.iter().any(|worker| self.world.is_alive(*worker));
-        lag.is_stopped = copy.is_stopped() || self.is_failed_over();
+        lag.is_stopped = copy.is_stopped() || self.is_suspended(copy);
+        lag.is_lower_bound = copy.is_in_first_cycle(self.now()) && self.should_be_copying(copy);
 
         // A copy that fails only because its source has died needs no explanation.
         let has_source = copy.last_due.is_some_and(|(_, source)| self.world.is_alive(source));
@@ -145,7 +207,7 @@ impl Session {
         self.injector.all_over()
             && copy.has_working_source()
             && !copy.is_stopped()
-            && !self.is_failed_over()
+            && !self.is_suspended(copy)
     }
 
     /// Whether a fault is still at work, or has destroyed something that the copy may need.

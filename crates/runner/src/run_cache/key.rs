@@ -50,8 +50,13 @@ impl fmt::Display for Key {
 
 /// The scenario without what only labels or evaluates a finished run.
 pub(super) fn simulated_part(scenario: &Scenario) -> Scenario {
-    let (name, about, hash, objectives, expect) = Default::default();
-    let mut simulated = Scenario { name, about, hash, objectives, expect, ..scenario.clone() };
+    let (name, about, hash, expect) = Default::default();
+    let mut simulated = Scenario { name, about, hash, expect, ..scenario.clone() };
+    // A run waits for the copies that an objective or an expectation limits.
+    simulated.expect.measures.clone_from(&scenario.expect.measures);
+    for bounds in [&mut simulated.objectives, &mut simulated.expect.measures] {
+        bounds.retain(|bound| bound.of_copy().is_some());
+    }
     clear_computed_inputs(&mut simulated);
     simulated
 }

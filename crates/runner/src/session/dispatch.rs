@@ -44,6 +44,9 @@ impl Session {
         self.oracle.observe(entry, event);
         self.observe_servers(entry, event);
         self.sometimes.observe(entry.by, event);
+        if let Some(audit) = &mut self.log_audit {
+            audit.observe(entry, event);
+        }
         if let Some(coverage) = &mut self.coverage {
             coverage.observe(entry.at, entry.by, event);
         }

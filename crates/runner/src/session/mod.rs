@@ -27,6 +27,7 @@ use super::event_times::EventTimes;
 use super::history_log::HistoryLog;
 use super::injector::FaultInjector;
 use super::lineage::Lineage;
+use super::log_audit::LogAudit;
 use super::overwrites::Overwrites;
 use super::record::Weight;
 use super::server_state::{Liveness, PartialOutages, ServerState};
@@ -81,6 +82,7 @@ pub struct Session {
     pub(super) jobs: Option<hadr_measure::evidence::JobTotals>,
     pub(super) deliveries: Deliveries,
     pub(super) overwrites: Overwrites,
+    pub(super) log_audit: Option<LogAudit>,
     pub(super) history: HistoryLog,
     /// Reusable buffer for the world's new history entries.
     event_buffer: Vec<Stamped>,
@@ -181,6 +183,7 @@ impl Session {
         let site_clients = SiteClients::set_up(&scenario, &population, &registry, &mut world);
         Ok(Session {
             deliveries: Deliveries::new(zero, &population),
+            log_audit: LogAudit::of(&scenario, &names),
             site_clients: Arc::new(site_clients),
             lease: sparse::awaited_lease(&scenario, &world, model_lease),
             review_at: sparse::start(&scenario, &mut world),

@@ -1,0 +1,172 @@
+//! Audits the writes that no client can read back, because they are overwritten or deleted.
+//!
+//! Such a write is lost if its store's log has lost it. The history does not link a request to its
+//! entry, but that entry was committed between the request and its response. A write therefore
+//! counts as lost if all of the entries of that interval were lost.
+
+mod log;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::id::EventId;
+use hadr_core::engine::time::SimTime;
+use hadr_core::history::{Action, HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
+use hadr_core::model::Names;
+use hadr_measure::Measured;
+use hadr_measure::internal::add_audited_write;
+use hadr_oracle::Violation;
+use hadr_oracle::service::acked_writes;
+use hadr_scenario::Scenario;
+
+use self::log::{Entry, Log};
+use crate::Session;
+
+/// A service whose writes are audited from a log.
+pub(crate) struct Audited {
+    pub(crate) service: &'static str,
+    /// The system that owns the log.
+    store: &'static str,
+    /// Whether every request writes. Otherwise the history says which ones do.
+    only_writes: bool,
+}
+
+pub(crate) const AUDITED: [Audited; 7] = [
+    Audited { service: "etcd-shared", store: "etcd", only_writes: false },
+    Audited { service: "hdfs-shared", store: "hdfs", only_writes: false },
+    Audited { service: "kube-api-shared", store: "etcd", only_writes: false },
+    Audited { service: "kube-job", store: "etcd", only_writes: true },
+    Audited { service: "kudu-shared", store: "kudu", only_writes: false },
+    Audited { service: "zk-session", store: "zookeeper", only_writes: true },
+    Audited { service: "zk-shared", store: "zookeeper", only_writes: false },
+];
+
+/// An acknowledged write.
+#[derive(Clone, Copy)]
+struct Write {
+    op: OpId,
+    invoked: SimTime,
+    ended: SimTime,
+    event: EventId,
+}
+
+#[derive(Clone)]
+struct Service {
+    spec: &'static Audited,
+    /// In the order of their responses.
+    writes: Vec<Write>,
+}
+
+#[derive(Clone)]
+pub(crate) struct LogAudit {
+    services: OrdMap<ServiceName, Service>,
+    /// By resource. `None` for one that stores no audited service's data.
+    logs: Vec<Option<Log>>,
+    /// When each request in flight was invoked, and whether it writes.
+    in_flight: OrdMap<OpId, (SimTime, bool)>,
+}
+
+impl LogAudit {
+    /// `None` if no workload needs it.
+    pub(crate) fn of(scenario: &Scenario, names: &Names) -> Option<LogAudit> {
+        let mut services = OrdMap::new();
+        for (id, name) in (0..).map(ServiceName).zip(&names.services) {
+            let is_loaded = scenario.loads.iter().any(|load| load.service == *name);
+            if let Some(spec) = AUDITED.iter().find(|spec| is_loaded && spec.service == name) {
+                services.insert(id, Service { spec, writes: Vec::new() });
+            }
+        }
+        let is_store = |owner| services.values().any(|service| service.spec.store == owner);
+        let logs = names.owners.iter().map(|owner| is_store(*owner).then(Log::default)).collect();
+        (!services.is_empty()).then(|| LogAudit { services, logs, in_flight: OrdMap::new() })
+    }
+
+    pub(crate) fn observe(&mut self, entry: &Stamped, event: &HistoryEvent) {
+        let Stamped { at, by, .. } = *entry;
+        if let HistoryEvent::Applied { resource, position, content, .. } = *event {
+            self.update(resource, |log| log.on_applied(by, Entry { position, content, at }));
+        } else if let HistoryEvent::Acknowledged { resource, position, content, .. } = *event {
+            self.update(resource, |log| log.on_acknowledged(by, Entry { position, content, at }));
+        } else if let HistoryEvent::Restored { resource, position } = *event {
+            self.update(resource, |log| log.on_restored(by, position));
+        } else if let HistoryEvent::Truncated { resource, position } = *event {
+            self.update(resource, |log| log.on_truncated(by, position));
+        } else if let HistoryEvent::Invoked { service, op, .. } = *event
+            && let Some(service) = self.services.get(&service)
+        {
+            self.in_flight.insert(op, (at, service.spec.only_writes));
+        } else if let HistoryEvent::Touched { op, action, .. } = *event
+            && let Some((_, writes)) = self.in_flight.get_mut(&op)
+        {
+            *writes = !matches!(action, Action::Read | Action::ReadNewest);
+        } else if let HistoryEvent::Ended { service, op, outcome } = *event
+            && let Some((invoked, true)) = self.in_flight.remove(&op)
+            && let Some(service) = self.services.get_mut(&service)
+            && outcome == Outcome::Served
+        {
+            service.writes.push(Write { op, invoked, ended: at, event: entry.event });
+        }
+    }
+
+    fn update(&mut self, resource: ResourceName, change: impl FnOnce(&mut Log)) {
+        if let Some(Some(log)) = self.logs.get_mut(resource.0 as usize) {
+            change(log);
+        }
+    }
+
+    /// Each write with whether it survives. Omits those of a model that records no log.
+    fn results(&self, service: &Service, names: &Names) -> Vec<(Write, bool)> {
+        let times = |entries: fn(&Log) -> &[Entry]| {
+            let logs = self.logs.iter().zip(&names.owners);
+            let own = logs.filter(|(_, owner)| **owner == service.spec.store);
+            let entries = own.flat_map(|(log, _)| log).flat_map(entries);
+            let mut times = Vec::from_iter(entries.map(|entry| entry.at));
+            times.sort_unstable();
+            times
+        };
+        let (surviving, lost) = (times(|log| &log.surviving), times(|log| &log.lost));
+        let results = service.writes.iter().filter_map(|write| {
+            let overlaps = |times: &[SimTime]| {
+                let first = times.partition_point(|at| *at < write.invoked);
+                times.get(first).is_some_and(|at| *at <= write.ended)
+            };
+            let survives = overlaps(&surviving);
+            (survives || overlaps(&lost)).then_some((*write, survives))
+        });
+        results.collect()
+    }
+}
+
+impl Session {
+    /// One for each service that has lost writes.
+    pub(crate) fn log_audit_violations(&self) -> Vec<Violation> {
+        let Some(audit) = &self.log_audit else { return Vec::new() };
+        let violations = audit.services.values().filter_map(|service| {
+            let mut lost = audit.results(service, &self.names);
+            lost.retain(|(_, survives)| !survives);
+            let evidence = vec![lost.first()?.0.event];
+            let (name, count) = (service.spec.service, lost.len());
+            let writes = if count == 1 { "write" } else { "writes" };
+            let claim = format!("{name} lost {count} acknowledged {writes}");
+            let property = acked_writes::PROPERTY.name;
+            Some(Violation { property, at: self.now(), claim, evidence })
+        });
+        violations.collect()
+    }
+
+    /// Adds the results to the measures. `before` is the state when the load stopped.
+    pub(crate) fn measure_logged_writes(&mut self, before: &Measured) {
+        let Some(audit) = &self.log_audit else { return };
+        for (id, service) in audit.services.iter() {
+            // A loss shows only when the store takes writes again.
+            let is_down = before.services[id.0 as usize].rto.censored();
+            for (write, survives) in audit.results(service, &self.names) {
+                // The log of one site does not say what another site has received.
+                let is_left_behind =
+                    self.deliveries.last_move().is_some_and(|at| write.invoked < at);
+                let is_known = !survives || !(is_down || is_left_behind);
+                let is_present = is_known.then_some(survives);
+                add_audited_write(&mut self.measures, *id, write.op, write.ended, is_present);
+            }
+        }
+    }
+}
