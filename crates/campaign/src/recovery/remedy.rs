@@ -7,6 +7,7 @@ use hadr_faults::{Backup, End, Fault, Group, Kind, Pick, Target, When};
 use hadr_runner::Record;
 use hadr_runner::internal::Sequel;
 use hadr_scenario::Scenario;
+use hadr_scenario::model::{ProcessSpec, Topology};
 
 use super::failure::{is_hardware, is_lasting};
 use super::forced_start::{ForcedCommand, ForcedStart};
@@ -17,6 +18,8 @@ use super::{RecoveryModel, elapsed};
 const BOOT: SimDuration = SimDuration::from_secs(70);
 /// The time between an operator's steps.
 const STEP: SimDuration = SimDuration::from_secs(10);
+/// A longer time without a client would leave the service unobserved.
+const CLIENT_RESTART: SimDuration = SimDuration::from_millis(1);
 /// Daemons that exit are started again for this long, because they may need each other to start.
 const SUPERVISION: SimDuration = SimDuration::from_secs(120);
 /// How long an operator waits for restarted daemons before forcing them.
@@ -27,7 +30,41 @@ const PATIENCE: SimDuration = SimDuration::from_secs(600);
 pub(super) struct Remedy {
     pub(super) replaces_hardware: bool,
     pub(super) restarts_all: bool,
+    /// A client without a timeout keeps waiting for a server that has long been replaced.
+    pub(super) restarts_clients: bool,
+    /// Whether a database replica takes the place of a primary that is lost.
+    pub(super) promotes_replica: bool,
     pub(super) forces: Option<ForcedStart>,
+}
+
+impl Remedy {
+    pub(super) const fn new(replaces_hardware: bool, restarts_all: bool) -> Remedy {
+        Remedy {
+            replaces_hardware,
+            restarts_all,
+            restarts_clients: false,
+            promotes_replica: false,
+            forces: None,
+        }
+    }
+}
+
+/// The replica that an operator would promote, if the primary's host is lost and no program does.
+pub(super) fn replica_to_promote<'a>(scenario: &'a Scenario, record: &Record) -> Option<&'a str> {
+    const MANAGERS: [&str; 3] = ["database-manager", "masterha-manager", "site-failover"];
+    let Topology { processes, hosts, .. } = &scenario.topology;
+    let losses =
+        scenario.faults.iter().zip(&record.faults).filter(|(it, _)| it.kind == Kind::PowerLoss);
+    let lost = BTreeSet::from_iter(losses.flat_map(|(_, run)| run.target.split(' ')));
+    let is_lost =
+        |it: &ProcessSpec| lost.contains(&*it.name) || lost.contains(&*hosts[it.host].name);
+    let mut servers = processes.iter().filter(|process| process.built_by == "database");
+    let primary = servers.next().filter(|primary| is_lost(primary))?;
+    let is_group =
+        scenario.settings.config_of(primary).written("group_replication_group_name").is_some();
+    let is_managed = is_group || processes.iter().any(|process| MANAGERS.contains(&&*process.role));
+    let replica = servers.find(|server| server.group == primary.group && !is_lost(server));
+    replica.filter(|_| !is_managed).map(|replica| &*replica.name)
 }
 
 /// Whether the fault lasts until an operator restarts its target.
@@ -117,6 +154,18 @@ impl RecoveryModel {
             );
         }
 
+        let clients = scenario.topology.processes.iter().filter(|process| process.load.is_some());
+        let roles = BTreeSet::from_iter(clients.map(|process| &process.role));
+        for role in roles.into_iter().filter(|_| remedy.restarts_clients) {
+            add(SUPERVISION, Kind::Kill, Group::Role(role.clone()), End::After(CLIENT_RESTART));
+        }
+        if let Some(replica) =
+            replica_to_promote(scenario, record).filter(|_| remedy.promotes_replica)
+        {
+            let ForcedCommand { command, .. } =
+                ForcedCommand::new("database-promote", replica, "database");
+            add(SimDuration::ZERO, command, Group::Process(replica.to_owned()), End::Act);
+        }
         // Restarted servers come up as standbys, so the design's own promotion is repeated.
         for promotion in scenario.faults.iter().filter(|fault| is_manual_promotion(fault)) {
             add(STEP.times(9), promotion.kind.clone(), promotion.target.of.clone(), End::Act);

@@ -16,7 +16,7 @@ use super::copies::Survival;
 use super::failure::is_lasting;
 use super::forced_start::{ForcedStart, record_losses};
 use super::horizon::{AUTOMATIC, Repeat, is_affordable};
-use super::remedy::{Remedy, ends_with_restart};
+use super::remedy::{Remedy, ends_with_restart, replica_to_promote};
 use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
 use crate::facts::lists;
@@ -218,10 +218,19 @@ impl<'a> Trials<'a> {
         for replaces_hardware in [false, true] {
             let services = open.iter().filter(|it| it.is_down).map(|it| it.service.as_str());
             let forces = ForcedStart::for_services(services, self.scenario);
-            let restart = Remedy { replaces_hardware, restarts_all: true, forces: None };
+            let restart = Remedy::new(replaces_hardware, true);
             if forces.is_some() && remedies.contains(&restart) {
                 self.try_remedy(Remedy { forces, ..restart }, &mut open, record, at);
             }
+        }
+        // Clients are restarted only if no server is known to be missing.
+        let repairs = &evidence_mut(record).repairs.service_level;
+        let waits_for_nothing = |it: &Symptom| {
+            it.is_down && repairs.get(&it.service).is_some_and(|trial| trial.waiting_for.is_empty())
+        };
+        open.retain(waits_for_nothing);
+        if let Some(last) = remedies.last().filter(|_| !open.is_empty()) {
+            self.try_remedy(Remedy { restarts_clients: true, ..*last }, &mut open, record, at);
         }
     }
 
@@ -332,14 +341,13 @@ impl<'a> Trials<'a> {
             || !record.exits.is_empty()
             || record.services.iter().any(is_partly_up);
 
-        let remedy = |replaces_hardware, restarts_all| Remedy {
-            replaces_hardware,
-            restarts_all,
-            forces: None,
-        };
+        let remedy = Remedy::new;
+        let promotion = replica_to_promote(self.scenario, record)
+            .map(|_| Remedy { promotes_replica: true, ..remedy(false, false) });
         let remedies = [
             has_dead.then(|| remedy(false, false)),
             may_restart.then(|| remedy(false, true)),
+            promotion,
             failure.broken.map(|_| remedy(true, false)),
             failure.broken.map(|_| remedy(true, true)),
         ];
