@@ -24,7 +24,7 @@ use super::outputs::Outputs;
 use super::provisional::{Answer, Provisional};
 use super::{Failure, Outcome};
 use crate::Error;
-use crate::cluster_input::{ClusterInput, inspect};
+use crate::cluster_input::{ClusterInput, InspectionError, inspect};
 use crate::files::guard;
 
 const DEFAULT_RUNS: u64 = 10;
@@ -38,7 +38,8 @@ Exit status, for the cluster without the suggested changes:
   0    no critical risk, and any targets are met, at least provisionally
   1    a critical risk, or a missed target (with --dr, also if no design meets the targets)
   2    invalid arguments or input
-  3    inconclusive: a result is unknown, a service was not tested, or the run was interrupted
+  3    inconclusive: a result is unknown, a service was not tested, the files contradict each
+       other, or the run was interrupted
   101  internal error (a bug in hadr)";
 
 /// Assess a cluster from its configuration files and suggest changes
@@ -116,6 +117,7 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         input.paths = EXAMPLE_FILES.map(|name| format!("builtin/example/{name}")).into();
     }
     let inspection = inspect(&input, &args.set.sets, Vocabulary::of(&registry));
+    let inspection = inspection.and_then(|it| it.of_worst_copy().map_err(InspectionError::Load));
     let inspection = inspection.map_err(|error| Failure::BadInput(error.to_string()));
     let inspection = args.ci.report_on_error(inspection, &title, reproduce.clone())?;
     guard::check_inputs().map_err(Failure::BadInput)?;

@@ -40,7 +40,8 @@ Exit status:
   0    no critical findings
   1    at least one critical finding
   2    invalid arguments or input
-  3    inconclusive: no critical findings, but the design cannot be simulated
+  3    inconclusive: no critical findings, but the files contradict each other or the design
+       cannot be simulated
   101  internal error (a bug in hadr), such as a finding that --prove could not reproduce";
 
 /// Check a cluster configuration for HA risks and suggest fixes
@@ -210,6 +211,10 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     }
     if 0 < checked.count(Severity::Lethal) {
         return Err(Failure::Status(1));
+    }
+    if let Some(contradiction) = limits.inventory.contradictions.iter().find(|it| !it.is_checked) {
+        print_stderr(&format!("inconclusive: {contradiction}"));
+        return Err(Failure::Status(3));
     }
     // A configuration that a model rejects usually fails on real daemons too, even if no rule
     // covers it.

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use hadr_core::model::Registry;
+use hadr_import::internal::INVENTORY;
 use hadr_import::{FileFlag, HOSTS, Inputs};
 use hadr_report::check::import_summary::summary;
+use hadr_report::check::text::label;
 use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::redact_setting;
 
@@ -23,7 +25,7 @@ use crate::systems::IMPORTERS;
 pub(super) struct UpstreamArgs(Inputs);
 
 fn file_flags() -> impl Iterator<Item = &'static FileFlag> {
-    IMPORTERS.iter().flat_map(|importer| importer.flags).chain([&HOSTS])
+    IMPORTERS.iter().flat_map(|importer| importer.flags).chain([&HOSTS, &INVENTORY])
 }
 
 /// The long name of a flag, which is also its argument ID.
@@ -125,9 +127,9 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
     if !args.quiet {
         print_stderr(&summary(&inspection, import, args.verbose));
         for lost in inspection.lost_by_import().map_err(Error::from)? {
-            let (id, title) = (lost.rule.id, lost.rule.title);
+            let (id, title, severity) = (lost.rule.id, lost.rule.title, label(lost.rule.severity));
             print_stderr(&format!(
-                "critical: {title} ({id}); the scenario behaves as if this were fixed; run `hadr \
+                "{severity}: {title} ({id}); the scenario behaves as if this were fixed; run `hadr \
                  check` on the original files for details"
             ));
         }

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use hadr_core::engine::digest::hash;
+use hadr_import::internal::BROKEN_LINK;
 use hadr_scenario::FileReader;
 use hadr_scenario::syntax::plain_text::is_plain;
 use serde_json::Value;
@@ -50,7 +51,10 @@ impl FileReader for Disk {
             return Ok(content.into_bytes());
         }
         let place = snapshot.locate(path);
-        let found = place.metadata().map_err(|error| explain_missing(path, &error))?;
+        let found = place.metadata().map_err(|error| {
+            let is_broken_link = error.kind() == std::io::ErrorKind::NotFound && place.is_symlink();
+            if is_broken_link { BROKEN_LINK.to_string() } else { explain_missing(path, &error) }
+        })?;
         if found.is_dir() {
             return Err("expected a file, but this is a folder".to_string());
         }

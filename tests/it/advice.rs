@@ -88,8 +88,9 @@ fn kafka_minimum_comes_with_spare_replicas_of_internal_topics() {
     assert_eq!(restarts[..2], ["KRaft controllers", "Kafka brokers"]);
     let files = ["out/report.html", "out/changes/server.fragment.properties"];
     for output in files.map(|name| folder.read(name)).iter().chain([&text]) {
-        assert!(output.contains("existing topics keep their replicas: first reassign"), "{output}");
-        assert!(output.contains("restart") && output.contains("Kafka brokers"), "{output}");
+        assert!(output.contains("topics keep their replicas: first reassign"), "{output}");
+        assert!(output.to_lowercase().contains("restart"), "{output}");
+        assert!(output.contains("Kafka brokers"), "{output}");
     }
     assert_holds_when_pasted(&folder, &result);
 }
@@ -144,7 +145,7 @@ fn critical_risks_have_fixes_without_a_simulation() {
     let manual = &result["advice"]["manual_fixes"];
     assert_eq!(column(manual, "id"), ["kafka/temporary-directory"]);
     assert_eq!(list(&manual[0]["places"]).len(), 3);
-    assert!(text.contains("by hand: kafka/temporary-directory: log.dirs = "), "{text}");
+    assert!(text.contains("Fix it by hand: log.dirs = "), "{text}");
 }
 
 #[test]
@@ -266,14 +267,13 @@ fn liveness_probe_ends_an_etcd_hang() {
 }
 
 #[test]
-fn elasticsearch_retries_are_no_outage_and_changes_have_units() {
+fn elasticsearch_retries_are_no_outage_and_its_detection_is_not_tuned() {
     let node = "cluster.name: logs\nnode.name: s1\nnetwork.host: s1\n\
                 discovery.seed_hosts: [s1, s2, s3]\n";
     let folder = conf(&[("elasticsearch.yml", node)]);
     let (text, result) = assess(&folder, "conf", 0);
     assert!(rto_s(&result, "primary shard host loss") < 100.0, "{text}");
-    assert!(text.contains("10s → 5s"), "{text}");
-    assert_holds_when_pasted(&folder, &result);
+    assert!(edits(&result).is_empty(), "{text}");
 }
 
 #[test]

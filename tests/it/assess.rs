@@ -227,7 +227,7 @@ fn a_failure_that_always_needs_an_operator_gets_three_runs() {
         let runs = |name| &failure(&result, name)["before"]["runs"];
         assert_eq!(runs("NameNode host loss"), stuck_runs, "{flags}");
         assert_eq!(runs("NameNode crash"), other_runs, "{flags}");
-        assert_eq!(text.contains("(from 3 runs)"), flags.is_empty(), "{text}");
+        assert_eq!(text.contains("3 runs."), flags.is_empty(), "{text}");
     }
 }
 

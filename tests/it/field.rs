@@ -282,9 +282,8 @@ fn deployments_run_without_dropping_keys() {
         let record = run(scenario, &registry).unwrap_or_else(|error| panic!("{name}: {error}"));
         let served = record.services.iter().all(|service| 0 < service.measure.acked);
         assert!(served, "{name}: nobody is served");
-        for setting in
-            imported.said.iter().filter(|setting| setting.counts && !setting.value.is_empty())
-        {
+        let settings = imported.said.iter().filter(|it| it.family != Some("import"));
+        for setting in settings.filter(|setting| setting.counts && !setting.value.is_empty()) {
             let listed =
                 imported.unused.iter().any(|row| row.contains(&format!(": {} =", setting.key)));
             let read = imported.toml.contains(&format!("\"{}\" = ", setting.key));

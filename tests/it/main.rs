@@ -60,6 +60,7 @@ mod impala;
 mod inconclusive;
 mod injected_bugs;
 mod input_limits;
+mod inventory;
 mod kafka;
 mod kafka_mirror;
 mod kafka_promises;

@@ -12,6 +12,7 @@ use hadr_check::{CheckReport, Severity};
 
 use super::changes::{Change, candidates, without_overridden};
 use super::cluster::Cluster;
+use super::containers;
 use super::failures::StandardFailure;
 use super::fixes::with_follow_ups;
 use super::fragments::{Fragment, fragments};
@@ -101,9 +102,12 @@ impl Search<'_> {
         advice.pauses =
             pauses::costs(self.cluster, &advice.changes, &revision.scenario, self.simulator)?;
         // A change may add daemons, such as ZKFCs.
-        let changed = Cluster::new(&revision.inspection, &self.simulator.evaluator.registry)?;
+        let changed = self.cluster.changed(&revision.inspection)?;
         advice.rollout = Rollout::of(&changed.design(), &advice.changes);
         let import = self.cluster.inspection.source.import.as_ref();
+        for edit in advice.changes.iter_mut().flat_map(|change| &mut change.edits) {
+            edit.user_file = import.and_then(|import| containers::user_file(import, edit));
+        }
         advice.fragments = fragments(&advice.changes, &advice.rollout, &advice.trades, import);
         Ok(advice)
     }
@@ -130,8 +134,9 @@ impl Search<'_> {
             let is_known = |id| count(original, id) != 0;
             let mut added = revision.added_risks(&report).into_iter();
             let refused = added.find(|rule| {
-                let is_minor = rule.severity != Severity::Lethal || change.fixes.is_some();
-                !(is_known(rule.id) || is_minor && self.targets.are_set())
+                let is_traded = rule.severity != Severity::Lethal && self.targets.are_set();
+                // The fix of a critical risk is never withheld. What it adds is shown as a trade.
+                !(is_known(rule.id) || is_traded || change.fixes.is_some())
             });
             match refused {
                 Some(rule) => withheld.push((change, new_risk(rule))),
@@ -147,7 +152,7 @@ impl Search<'_> {
         let revision = fix.role.is_none().then(|| Revision::of(self.cluster, &trial))??;
         let added = revision.added_risks(report);
         let findings = revision.inspection.report.findings.iter();
-        let changed = Cluster::new(&revision.inspection, self.cluster.registry).ok()?;
+        let changed = self.cluster.changed(&revision.inspection).ok()?;
         let caused = findings.filter(|finding| added.contains(&finding.rule));
         Some(with_follow_ups(fix.clone(), &changed.design(), caused))
     }
@@ -183,10 +188,9 @@ impl Search<'_> {
             self.complete_samples(before, &after)?;
             let is_tuned = changes.iter().any(|change| change.fixes.is_none());
             let has_gain = before.iter().zip(&after).any(|(old, new)| self.is_worse(old, new));
-            let harmed = (0..after.len()).find(|at| self.veto(&before[*at], &after[*at]).is_some());
-            if let Some(at) = harmed {
+            if let Some((at, reference)) = self.harm_of_tuning(&changes, before, &after)? {
                 advice.rejected = Some("it made a failure less safe in a simulation");
-                changes = self.harmless(changes, at, &before[at], &mut advice.withheld)?;
+                changes = self.harmless(changes, at, &reference, &mut advice.withheld)?;
             } else if is_tuned && !has_gain {
                 advice.rejected = Some("fresh seeds did not confirm its gain");
                 changes.retain(|change| change.fixes.is_some());
@@ -226,27 +230,54 @@ impl Search<'_> {
         new_harm(old, new).filter(|_| is_lossy || !self.targets.are_set())
     }
 
-    /// Adds the changes one after another, except those that make failure `at` less safe. It
-    /// removes at least one, because all of them together do that.
+    /// The first failure that the changes make less safe than the critical fixes alone would, and
+    /// its outcome with only those.
+    fn harm_of_tuning(
+        &self,
+        changes: &[Change],
+        before: &[Outcome],
+        after: &[Outcome],
+    ) -> Result<Option<(usize, Outcome)>, Error> {
+        let fixes = Vec::from_iter(changes.iter().filter(|it| it.fixes.is_some()).cloned());
+        let harmed = (0..after.len()).filter(|at| self.veto(&before[*at], &after[*at]).is_some());
+        for at in harmed.filter(|_| fixes.len() < changes.len()) {
+            let seeds = self.simulator.seeds.clone();
+            let reference = match fixes.is_empty() {
+                true => before[at].clone(),
+                false => self.measure("checking side effects", &fixes, &[at], seeds)?.remove(0),
+            };
+            if self.veto(&reference, &after[at]).is_some() {
+                return Ok(Some((at, reference)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Adds the other changes to the critical fixes one after another, except those that make
+    /// failure `at` less safe. It removes at least one, because all of them together do that.
     fn harmless(
         &self,
         changes: Vec<Change>,
         at: usize,
-        before: &Outcome,
+        reference: &Outcome,
         withheld: &mut Vec<(Change, String)>,
     ) -> Result<Vec<Change>, Error> {
-        let mut kept = Vec::new();
-        for change in changes {
+        let count = changes.len();
+        let (mut kept, others): (Vec<_>, Vec<_>) =
+            changes.into_iter().partition(|change| change.fixes.is_some());
+        for change in others {
             let trial = [&kept[..], std::slice::from_ref(&change)].concat();
             let seeds = self.simulator.seeds.clone();
             let after = self.measure("checking side effects", &trial, &[at], seeds)?;
-            match self.veto(before, &after[0]) {
+            match self.veto(reference, &after[0]) {
                 Some(harm) => {
                     withheld.push((change, format!("{harm} ({})", self.failures[at].name)))
                 }
                 None => kept = trial,
             }
         }
+        // In this order, a later value may hide the harm. The search must still end.
+        kept.truncate(count - 1);
         Ok(kept)
     }
 

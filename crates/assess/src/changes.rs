@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Design, Origin};
 use hadr_core::engine::config::parse_duration;
-use hadr_import::internal::ZEN_DISCOVERY;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::serialize::text;
-use hadr_systems::tuning::{ATTEMPTS, SSH_TIMEOUT, Tuning, tunings};
+use hadr_systems::tuning::{ATTEMPTS, Pause, SSH_TIMEOUT, Tuning, tunings};
 use serde::Serialize;
 
 use super::config_files::{self as files, ConfigFile};
@@ -30,7 +29,9 @@ pub struct Edit {
     pub from: String,
     pub to: String,
     /// The `file:line` of the value to replace.
-    pub(crate) replaces: Option<String>,
+    pub replaces: Option<String>,
+    /// The user's own file that takes a new key, such as a Compose file.
+    pub user_file: Option<String>,
     /// The equivalent `--set` overrides. Empty if no model reads the key.
     pub(crate) sets: Vec<String>,
 }
@@ -39,13 +40,15 @@ pub struct Edit {
 #[derive(Clone, Serialize)]
 pub struct Change {
     pub edits: Vec<Edit>,
-    pub(crate) effect: String,
+    pub effect: String,
     pub caution: Option<&'static str>,
     /// The ID of the critical finding that it fixes. Such a change is kept whatever its RTO.
     pub fixes: Option<&'static str>,
     /// The role whose failure it concerns, or `None` for any.
     #[serde(skip)]
     pub(crate) role: Option<&'static str>,
+    #[serde(skip)]
+    pub(crate) pauses: &'static [Pause],
 }
 
 pub(crate) fn overrides(changes: &[Change]) -> Vec<String> {
@@ -62,12 +65,8 @@ pub(crate) fn candidates(
     let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
     // More frequent failovers would corrupt an unfenced edits directory more often.
     let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();
-    // Elasticsearch 6 lacks these keys, and does not start with an unknown one.
-    let may_be_old = design.first_of(&[ZEN_DISCOVERY]).is_some();
-    let tunings = tunings().filter(|tuning| match tuning.role {
-        "namenode" => may_fail_over,
-        "elasticsearch" => !may_be_old,
-        _ => true,
+    let tunings = tunings().filter(|tuning| {
+        (tuning.role != "namenode" || may_fail_over) && (tuning.is_allowed)(design)
     });
     for is_tight in [false, true].into_iter().filter(|is_tight| may_be_tight || !is_tight) {
         for change in tunings.clone().filter_map(|tuning| tuned(design, tuning, is_tight)) {
@@ -109,9 +108,9 @@ fn tuned(design: &Design<'_>, tuning: &Tuning, is_tight: bool) -> Option<Change>
             edits.extend(edit.filter(|edit| edits.iter().all(|known| known.key != edit.key)));
         }
     }
-    let Tuning { role, effect, caution, .. } = *tuning;
+    let Tuning { role, effect, caution, pauses, .. } = *tuning;
     let (effect, caution, role) = (effect.to_string(), Some(caution), Some(role));
-    (!edits.is_empty()).then_some(Change { edits, effect, caution, fixes: None, role })
+    (!edits.is_empty()).then_some(Change { edits, effect, caution, fixes: None, role, pauses })
 }
 
 /// Leaves one edit for each key: the last value, under the first change that sets the key.
@@ -164,6 +163,7 @@ pub(crate) fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Optio
         from: span.map_or_else(|| redact_setting(&now.name, from), |span| format!("{span}s")),
         to: to.to_string(),
         replaces: source.map(|setting| format!("{}:{}", setting.at.file, setting.at.line)),
+        user_file: None,
         sets,
     })
 }

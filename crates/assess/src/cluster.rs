@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_campaign::internal::is_sparse_by_default;
+use hadr_campaign::internal::{Evaluator, is_sparse_by_default};
 use hadr_check::{Design, Origin};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
+use hadr_runner::Watch;
 use hadr_scenario::model::{Rack, Site, Topology};
 use hadr_scenario::serialize::text;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};
@@ -15,6 +16,7 @@ use hadr_systems::notes::{Note, NoteKind};
 
 use crate::Error;
 use crate::inspection::Inspection;
+use crate::simulator::Simulator;
 
 /// Outlasts a TCP timeout, the slowest way in which a service recovers unaided.
 const HORIZON: SimDuration = SimDuration::from_secs(22 * 60);
@@ -34,26 +36,73 @@ pub(crate) struct Cluster<'a> {
     origin: Origin,
     /// The overrides that install the probes. A scenario keeps its own workload.
     probes: Vec<String>,
+    /// The services that fail without any fault, and therefore get no probe.
+    pub(crate) broken_services: Vec<String>,
 }
 
 impl<'a> Cluster<'a> {
     pub(crate) fn new(inspection: &'a Inspection, registry: &'a Registry) -> Result<Self, Error> {
+        Cluster::without(Vec::new(), inspection, registry)
+    }
+
+    /// The same probes on a changed copy of the cluster.
+    pub(crate) fn changed<'b>(&self, inspection: &'b Inspection) -> Result<Cluster<'b>, Error>
+    where
+        'a: 'b,
+    {
+        Cluster::without(self.broken_services.clone(), inspection, self.registry)
+    }
+
+    /// Drops the probes of the services that are down in a run without any failure. They would
+    /// hide the recovery of all others.
+    pub(crate) fn without_broken_services(self, simulator: &Simulator<'_>) -> Result<Self, Error> {
+        if self.probes.is_empty() {
+            return Ok(self);
+        }
+        let (scenario, Evaluator { cache, registry, .. }) = (self.scenario()?, simulator.evaluator);
+        let run = |_| cache.run(&scenario, registry, simulator.seeds.start, Watch::default());
+        let Some(Ok(record)) = simulator.evaluator.each("starting the cluster", 1, run)?.pop()
+        else {
+            return Ok(self);
+        };
+        let down = record.services.iter().filter(|it| record.service_level(it).is_down());
+        let names = Vec::from_iter(down.map(|service| service.name.clone()));
+        match names.len() < record.services.len() {
+            true => Cluster::without(names, self.inspection, self.registry),
+            false => Ok(self),
+        }
+    }
+
+    fn without(
+        broken_services: Vec<String>,
+        inspection: &'a Inspection,
+        registry: &'a Registry,
+    ) -> Result<Self, Error> {
         let Inspection { source, scenario, .. } = inspection;
         let (settings, origin) = source.as_written(scenario, source.load(&[])?.1);
-        let probes = scenario.topology.processes.iter().filter_map(|client| {
-            let service = &scenario.loads[client.load?].service;
-            let Probe { clients, pace } = hadr_systems::service(service)?.probe?;
-            let load = format!("clients={clients},pace={}", text(pace));
-            let group = client.group.as_ref().map(|group| format!(",group={}", text(group)));
-            Some(format!("{{service={},{load}{}}}", text(service), group.unwrap_or_default()))
+        let clients = scenario.topology.processes.iter();
+        let loads = clients.filter_map(|it| Some((&*scenario.loads[it.load?].service, it)));
+        // An imported scenario has only producers, but consumers need the offsets topic too.
+        let loads = loads.flat_map(|(service, client)| {
+            let consumers = (service == "kafka-produce").then_some(("kafka-consume", client));
+            [(service, client)].into_iter().chain(consumers)
         });
+        // The record names a group's service after both.
+        let is_broken = |service: &str| broken_services.iter().any(|it| it.starts_with(service));
+        let probes =
+            loads.filter(|(service, _)| !is_broken(service)).filter_map(|(service, client)| {
+                let Probe { clients, pace } = hadr_systems::service(service)?.probe?;
+                let load = format!("clients={clients},pace={}", text(pace));
+                let group = client.group.as_ref().map(|group| format!(",group={}", text(group)));
+                Some(format!("{{service={},{load}{}}}", text(service), group.unwrap_or_default()))
+            });
         let probes = Vec::from_iter(BTreeSet::from_iter(probes)).join(",");
         let has_workload = source.import.is_none()
             || probes.is_empty()
             || source.sets.iter().any(|set| set.starts_with("workload"));
         let probes = Vec::from_iter((!has_workload).then(|| format!("workload=[{probes}]")));
         let vocabulary = Vocabulary::of(registry);
-        Ok(Cluster { inspection, registry, vocabulary, settings, origin, probes })
+        Ok(Cluster { inspection, registry, vocabulary, settings, origin, probes, broken_services })
     }
 
     /// The whole cluster, as the user wrote it.
@@ -135,27 +184,29 @@ impl<'a> Cluster<'a> {
         let general = [
             (
                 is_imported && design.of_role("hiveserver2").any(waits),
-                "JDBC clients have no timeout, so they can hang even after a lost host is \
-                 replaced (--set config.hive.hadr.hive.jdbc.socket-timeout=MS)",
+                "JDBC clients are assumed to have no timeout, so they hang on a lost host until \
+                 they are restarted (--set config.hive.hadr.hive.jdbc.socket-timeout=MS)",
             ),
             (
                 design.nameservices().iter().any(|service| !service.automatic),
                 "operators repair a failed NameNode; a manual failover may be faster",
             ),
-            (self.origin == Origin::Client, "client files only: server settings are guesses"),
             (
-                is_imported && 0 < count(scenario, "namenode") && count(scenario, "datanode") == 0,
-                "no workers file: DataNodes never fail, and file data is not simulated",
+                self.origin == Origin::Client,
+                "these are a client's files, so the servers' settings are assumed",
             ),
             (
-                is_imported && scenario.topology.racks.len() < 2,
-                "one rack or no rack table: racks do not fail",
+                is_imported && 0 < count(scenario, "namenode") && count(scenario, "datanode") == 0,
+                "there is no workers file, so DataNodes and file data are not simulated",
             ),
             (!scenario.is_architecture(), "the standard failures replace the scenario's faults"),
             (!scenario.objectives.is_empty(), "--rto and --rpo replace the scenario's objectives"),
         ];
         let general = general.into_iter().filter(|(holds, _)| *holds);
         notes.extend(general.map(|(_, text)| Note::new(NoteKind::Assumption, text)));
+        if is_imported && scenario.topology.racks.len() < 2 {
+            notes.push(minor("one rack or no rack table: racks do not fail".to_owned()));
+        }
         if !is_imported && 1 < scenario.topology.racks.len() {
             notes.push(minor("clients are moved out before a rack or site is lost".to_owned()));
         }

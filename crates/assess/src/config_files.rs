@@ -1,5 +1,6 @@
 //! The files that suggested changes are pasted into.
 
+use hadr_import::internal::Manager;
 use serde::{Serialize, Serializer};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -19,6 +20,32 @@ pub struct ConfigFile {
     /// The path of its fragment, which no daemon would read.
     pub fragment: &'static str,
     pub(crate) syntax: Syntax,
+}
+
+impl ConfigFile {
+    /// Where a cluster manager takes this file's settings. `None` if it does not generate the file.
+    pub fn place_in(self, manager: Manager) -> Option<String> {
+        const SNIPPET: &str = "Advanced Configuration Snippet (Safety Valve)";
+        let (scope, file, ambari) = match self {
+            CORE_SITE => ("Cluster-wide", self.name, "HDFS > Custom core-site"),
+            HDFS_SITE => ("HDFS Service and HDFS Client", self.name, "HDFS > Custom hdfs-site"),
+            YARN_SITE => ("YARN Service and YARN Client", self.name, "YARN > Custom yarn-site"),
+            HBASE_SITE => {
+                ("HBase Service and HBase Client", self.name, "HBase > Custom hbase-site")
+            }
+            HIVE_SITE => ("Hive Service and Hive Client", self.name, "Hive > Custom hive-site"),
+            ZOO_CFG => ("ZooKeeper Server", self.name, "ZooKeeper > Custom zoo.cfg"),
+            KAFKA_SERVER => ("Kafka Broker", "kafka.properties", "Kafka > Custom kafka-broker"),
+            IMPALA_FLAGS if manager == Manager::Cloudera => {
+                return Some(format!("Cloudera Manager's Impala Command Line Argument {SNIPPET}"));
+            }
+            _ => return None,
+        };
+        Some(match manager {
+            Manager::Cloudera => format!("Cloudera Manager's {scope} {SNIPPET} for {file}"),
+            Manager::Ambari => format!("Ambari's {ambari}"),
+        })
+    }
 }
 
 impl Serialize for ConfigFile {

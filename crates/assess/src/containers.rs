@@ -33,6 +33,13 @@ pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
     }
 }
 
+/// The user's file to which a new key is added. `None` if no file of that kind was given.
+pub(crate) fn user_file(import: &PathImport, edit: &Edit) -> Option<String> {
+    let container = spell(import, edit.file.name, &edit.key, &edit.to).into_iter().next();
+    let has_name = |path: &&String| path.rsplit('/').next() == Some(edit.file.name);
+    container.map(|it| it.path).or_else(|| import.used.iter().find(has_name).cloned())
+}
+
 /// One instruction for each container or resource. Empty for an ordinary file.
 pub(crate) fn instructions(import: &PathImport, edit: &Edit) -> Vec<String> {
     let instruction = |spelling: Spelling| {

@@ -1,9 +1,11 @@
 //! The standard failures. What fails is not repaired during a run, so a service that depends on it
 //! shows the assumed repair time.
 
+use std::collections::BTreeSet;
+
 use hadr_check::{Design, Origin};
 use hadr_faults::Group;
-use hadr_import::internal::LIVENESS_TIMEOUT;
+use hadr_import::internal::{Coverage, LIVENESS_TIMEOUT};
 use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
 use hadr_systems::failures::{Action, Failure, HANG, HOST, place};
 use hadr_systems::graph::{Impact, Kind};
@@ -21,6 +23,12 @@ pub struct StandardFailure {
     pub name: String,
     /// The fault as an inline table of a scenario.
     pub fault: String,
+    /// The role that it is aimed at, if any.
+    pub role: Option<&'static str>,
+    /// Whether no file shows any server of that role, so that only the settings are the user's.
+    pub is_assumed: bool,
+    /// Whether it hits a machine that runs several containers.
+    pub(crate) is_of_node: bool,
     pub(crate) disaster: Disaster,
 }
 
@@ -39,7 +47,14 @@ impl StandardFailure {
         let Document::Disaster(disaster) = loaded.document else {
             unreachable!("the text has no topology")
         };
-        Ok(Self { name: name.to_string(), fault, disaster })
+        Ok(Self {
+            name: name.to_string(),
+            fault,
+            role: None,
+            is_assumed: false,
+            is_of_node: false,
+            disaster,
+        })
     }
 
     fn of(
@@ -62,11 +77,10 @@ impl StandardFailure {
     }
 }
 
-/// Whether the import added this part of HDFS only so that HBase or YARN can run. The real one may
-/// well be redundant, so its failure would be an invented result.
+/// Whether the import added this role only so that another system can run. The real one may well be
+/// redundant, so its failure would be an invented result.
 pub(crate) fn is_stand_in(design: &Design<'_>, role: &'static str) -> bool {
-    ["namenode", "datanode"].contains(&role)
-        && design.origin != Origin::Scenario
+    design.origin != Origin::Scenario
         && 0 < count(design.scenario, role)
         && design.of_role(role).next().is_none()
 }
@@ -77,26 +91,60 @@ pub(crate) fn etcd_restart_s(design: &Design<'_>) -> Option<u64> {
     timeouts.max().filter(|seconds| *seconds <= RESTART_MAX_S)
 }
 
+/// The hosts that are single points of failure, but that the loss of a role's host may miss, as it
+/// picks the leader's or the busiest. One stands for all that stop the same services.
+fn unsampled_hosts<'a>(scenario: &Scenario, impacts: &'a [Impact]) -> Vec<&'a Impact> {
+    let hosts = || impacts.iter().filter(|impact| impact.kind == Kind::Host);
+    let standard = hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank);
+    let is_sampled = |point: &Impact| {
+        let losses =
+            standard.iter().filter(|it| it.action == HOST && point.roles.contains(it.role));
+        losses.filter(|failure| failure.target_in(scenario).is_some()).any(|failure| {
+            let mut peers = hosts().filter(|host| host.roles.contains(failure.role));
+            peers.all(|peer| point.services.iter().all(|it| peer.services.contains(it)))
+        })
+    };
+    let mut seen = BTreeSet::new();
+    let points = hosts().filter(|host| host.is_single_point() && seen.insert(&host.services));
+    points.filter(|point| !is_sampled(point)).take(PLACES_MAX).collect()
+}
+
 /// The failures of the roles in `scenario`, and of its most important racks, domains and sites.
 pub(crate) fn applicable(
     design: &Design<'_>,
     scenario: &Scenario,
     impacts: &[Impact],
+    coverage: &Coverage,
 ) -> Result<Vec<StandardFailure>, Error> {
     let (mut failures, vocabulary) = (Vec::new(), design.words);
     for failure in hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank) {
         let Failure { name, role, action, .. } = *failure;
-        let target = failure.target_in(scenario).filter(|_| !is_stand_in(design, role));
+        let assumed =
+            coverage.assumed.iter().find(|it| it.role == role && it.hosts.len() == it.total);
+        // That an assumed server has no spare is a guess, and so would its outage be.
+        let is_invented = is_stand_in(design, role) || assumed.is_some_and(|it| it.total == 1);
+        let target = failure
+            .target_in(scenario)
+            .filter(|_| !is_invented && !coverage.behind_vip.contains(&role));
         let Some(target) = target else { continue };
         // A restart cannot follow a selector's earlier match, so the member resumes instead.
         let restart_s = etcd_restart_s(design).filter(|_| (role, action) == ("etcd", HANG));
-        failures.push(match restart_s {
+        let failure = match restart_s {
             Some(seconds) => {
                 let fields = format!(r#"kind="stop",for="{seconds}s",{target}"#);
                 StandardFailure::new(name, &fields, vocabulary)?
             }
             None => StandardFailure::of(name, action, &target, vocabulary)?,
+        };
+        failures.push(StandardFailure {
+            role: Some(role),
+            is_assumed: assumed.is_some(),
+            ..failure
         });
+    }
+    for Impact { name, .. } in unsampled_hosts(scenario, impacts) {
+        let (title, target) = (format!("host loss ({name})"), place(Kind::Host, name));
+        failures.push(StandardFailure::of(&title, HOST, &target, vocabulary)?);
     }
 
     let has_namenode = |place: &Impact| place.roles.contains("namenode");
@@ -105,8 +153,11 @@ pub(crate) fn applicable(
         // Any NameNode may be the active one, so the place of each is tried.
         let chosen = places.enumerate().filter(|(rank, place)| *rank == 0 || has_namenode(place));
         for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
-            let title = format!("{} loss ({name})", kind.name());
-            failures.push(StandardFailure::of(&title, HOST, &place(kind, name), vocabulary)?);
+            // An import has a failure domain only for a node that runs containers.
+            let is_node = kind == Kind::Domain && design.origin != Origin::Scenario;
+            let title = format!("{} loss ({name})", if is_node { "node" } else { kind.name() });
+            let failure = StandardFailure::of(&title, HOST, &place(kind, name), vocabulary)?;
+            failures.push(StandardFailure { is_of_node: is_node, ..failure });
         }
     }
 

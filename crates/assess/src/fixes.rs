@@ -1,5 +1,6 @@
 //! Turns the fixes of findings into changes that can be pasted.
 
+use hadr_check::internal::advised_factor;
 use hadr_check::{Design, Finding, Severity};
 use hadr_scenario::RawSetting;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
@@ -41,7 +42,7 @@ pub(crate) fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
     let effect = format!("fixes the risk that {}", finding.rule.title);
     let fixes = is_critical.then_some(finding.rule.id);
     let is_useful = edits.iter().any(|edit| is_critical || !is_tuned(edit));
-    is_useful.then_some(Change { edits, effect, caution, fixes, role: None })
+    is_useful.then_some(Change { edits, effect, caution, fixes, role: None, pauses: &[] })
 }
 
 /// Adds to a fix the fixes of the findings that it causes. `design` is the cluster with that fix.
@@ -114,24 +115,26 @@ fn more_replicas(design: &Design<'_>, finding: &Finding) -> Option<Vec<Edit>> {
 
 /// Raises the replication of Kafka's internal topics. The model has no transaction log.
 fn internal_topics(design: &Design<'_>) -> Vec<Edit> {
-    let has_brokers = REPLICAS <= design.of_role("kafka-broker").count();
+    let factor = advised_factor(design);
+    let has_brokers = factor <= design.of_role("kafka-broker").count();
     let is_low = |setting: &&RawSetting| {
         setting.family == Some("kafka") && setting.value.parse().is_ok_and(|n: usize| n < REPLICAS)
     };
     let low = INTERNAL_TOPICS.into_iter().filter_map(|key| design.all_of(key).find(is_low));
     let edits = low.filter(|_| has_brokers).map(|setting| {
-        let set = format!("config.kafka.{}={REPLICAS}", setting.key);
+        let set = format!("config.kafka.{}={factor}", setting.key);
         let is_modelled = setting.key == OFFSETS_FACTOR;
         let overruling = design.scenario.settings.overruling(&set);
-        let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={REPLICAS}")));
+        let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={factor}")));
         sets.insert(0, set);
         Edit {
             file: KAFKA_SERVER,
             key: setting.name.clone(),
             name: setting.key.clone(),
             from: setting.value.clone(),
-            to: REPLICAS.to_string(),
+            to: factor.to_string(),
             replaces: Some(format!("{}:{}", setting.at.file, setting.at.line)),
+            user_file: None,
             sets: if is_modelled { sets } else { Vec::new() },
         }
     });

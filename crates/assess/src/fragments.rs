@@ -1,6 +1,7 @@
 //! Writes the suggested changes in the syntax of each configuration file.
 
 use hadr_import::PathImport;
+use hadr_import::internal::coverage;
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
 
@@ -35,7 +36,9 @@ pub(crate) fn fragments(
             }));
             (!settings.is_empty()).then(|| comment(file, &explanation(change)) + &settings)
         }));
-        let header = header(file, rollout, trades);
+        let manager = import.and_then(|import| coverage(import).manager);
+        let managed = manager.and_then(|manager| file.place_in(manager));
+        let header = header(file, managed, rollout, trades);
         let header = String::from_iter(header.iter().map(|text| comment(file, text)));
         let text = format!("{header}\n{}", blocks.join("\n"));
         (!blocks.is_empty()).then_some(Fragment { file: file.name, path: file.fragment, text })
@@ -43,16 +46,26 @@ pub(crate) fn fragments(
     fragments.collect()
 }
 
-fn header(file: ConfigFile, rollout: &Rollout, trades: &[String]) -> Vec<String> {
+/// `managed` is where a cluster manager takes the settings of this file.
+fn header(
+    file: ConfigFile,
+    managed: Option<String>,
+    rollout: &Rollout,
+    trades: &[String],
+) -> Vec<String> {
     let ConfigFile { name, .. } = file;
-    let mut lines = vec![match file {
-        SCENARIO => "List this file after your scenario in the `include` of a new one.".into(),
-        _ => format!("Paste into {name}, and remove any other definition of these keys."),
+    let mut lines = vec![match (file, managed) {
+        (SCENARIO, _) => "List this file after your scenario in the `include` of a new one.".into(),
+        (_, Some(place)) => format!(
+            "Do not edit {name}, which is generated. Paste into {place}. If a key has a parameter \
+             of its own there, set that instead."
+        ),
+        (_, None) => format!("Paste into {name}, and remove any other definition of these keys."),
     }];
     if file.syntax == Syntax::Krb5 {
         lines.push("These lines belong in the [libdefaults] section.".into());
     }
-    lines.extend(trades.iter().map(|trade| format!("Trade for the target: {trade}.")));
+    lines.extend(trades.iter().map(|trade| format!("Trade: {trade}.")));
     if file != SCENARIO {
         let limits = rollout.limits.iter().filter(|limit| limit.file == file);
         lines.extend(limits.map(|limit| format!("Note: {}.", limit.text)));

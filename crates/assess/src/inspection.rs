@@ -1,8 +1,13 @@
 //! A cluster's scenario and its findings, located in the user's own files.
 
+use std::cmp::Reverse;
+
+use hadr_check::internal::count_mistakes;
 use hadr_check::{CheckReport, Design, Finding, Origin, Severity};
 use hadr_import::PathImport;
-use hadr_import::internal::{Coverage, Paste, coverage, import_pasted};
+use hadr_import::internal::{
+    CheckedCopy, Coverage, Paste, copies, coverage, import_pasted, prefer_copy,
+};
 use hadr_scenario::{
     Diagnostic, Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load,
 };
@@ -51,6 +56,30 @@ impl Source {
         }
     }
 
+    fn checked(&self) -> Result<(Scenario, CheckReport), Diagnostic> {
+        let (scenario, settings) = self.load(&[])?;
+        let (said, origin) = self.as_written(&scenario, settings);
+        let report =
+            check(&Design { scenario: &scenario, said: &said, words: &self.vocabulary, origin });
+        Ok((scenario, report))
+    }
+
+    fn with_import(&self, import: PathImport) -> Source {
+        let Source { path, sets, vocabulary, files, .. } = self;
+        let (path, sets, vocabulary) = (path.clone(), sets.clone(), vocabulary.clone());
+        Source { path, import: Some(import), sets, vocabulary, files: *files }
+    }
+
+    /// The report on each copy. A `--set` may not suit a copy, which is then checked without any.
+    fn checked_copies(&self) -> impl Iterator<Item = (&CheckedCopy, CheckReport)> {
+        self.import.iter().flat_map(copies).filter_map(|copy| {
+            let source = self.with_import(copy.import.clone());
+            let checked =
+                source.checked().or_else(|_| Source { sets: Vec::new(), ..source }.checked());
+            Some((copy, checked.ok()?.1))
+        })
+    }
+
     /// What the import left out or assumed. Empty for a scenario.
     pub fn coverage(&self) -> Coverage {
         self.import.as_ref().map(coverage).cloned().unwrap_or_default()
@@ -87,14 +116,55 @@ impl Source {
     }
 }
 
+/// Adds the findings that only a copy has.
+fn add_findings_of_copy(findings: &mut Vec<Finding>, of_copy: Vec<Finding>, is_partial: bool) {
+    // Each kind of host may set only the directories of its own daemons.
+    findings.retain(|finding| {
+        let lacks_directory =
+            finding.wrote.is_none() && finding.rule.id.ends_with("/temporary-directory");
+        let is_same =
+            |other: &Finding| (other.rule, &other.instead) == (finding.rule, &finding.instead);
+        !(is_partial && lacks_directory) || of_copy.iter().any(is_same)
+    });
+    for finding in of_copy {
+        // A note on a default would only be repeated for each host.
+        let is_known = findings.iter().any(|known| {
+            known.rule == finding.rule
+                && (known.at == finding.at || finding.rule.severity == Severity::Note)
+        });
+        // An override is no repeated key, because no host has both files.
+        let is_artefact = is_partial && finding.rule.id == "keys/overruled";
+        // A reproduction applies to the simulated files.
+        findings.extend((!is_known && !is_artefact).then_some(Finding { drill: None, ..finding }));
+    }
+}
+
 impl Inspection {
-    /// Loads the scenario and runs the check rules.
+    /// Loads the scenario and runs the check rules, on each differing copy of a file too.
     pub fn of(source: Source) -> Result<Inspection, Diagnostic> {
-        let (scenario, settings) = source.load(&[])?;
-        let (said, origin) = source.as_written(&scenario, settings);
-        let report =
-            check(&Design { scenario: &scenario, said: &said, words: &source.vocabulary, origin });
+        let (scenario, mut report) = source.checked()?;
+        for (copy, own) in source.checked_copies() {
+            add_findings_of_copy(&mut report.findings, own.findings, copy.is_partial);
+        }
+        report.findings.sort_by_key(|finding| Reverse(finding.rule.severity));
         Ok(Inspection { source, scenario, report })
+    }
+
+    /// Simulates the host's files with the most critical findings, so that the figures show them.
+    pub fn of_worst_copy(self) -> Result<Inspection, Diagnostic> {
+        let critical = |report: &CheckReport| count_mistakes(&report.findings, Severity::Lethal);
+        let Some(import) = self.source.import.as_ref().filter(|it| !copies(it).is_empty()) else {
+            return Ok(self);
+        };
+        let own = critical(&self.source.checked()?.1);
+        let candidates = self.source.checked_copies().filter(|(copy, report)| {
+            !copy.is_partial && !copy.import.imported.client_only && own < critical(report)
+        });
+        let worst = candidates.max_by_key(|(_, report)| critical(report)).map(|(copy, _)| copy);
+        let index = copies(import).iter().position(|it| worst.is_some_and(|w| std::ptr::eq(it, w)));
+        let Some(index) = index else { return Ok(self) };
+        let import = prefer_copy(import.clone(), index, &self.source.vocabulary);
+        Inspection::of(self.source.with_import(import))
     }
 
     /// Inspects a copy of the input that has `fragments` pasted into its files, and other `sets`.
@@ -114,8 +184,10 @@ impl Inspection {
     pub fn lost_by_import(&self) -> Result<Vec<&Finding>, Diagnostic> {
         let ((scenario, said), words) = (&self.source.load(&[])?, &self.source.vocabulary);
         let kept = check(&Design { scenario, said, words, origin: Origin::Scenario }).findings;
-        let critical =
-            self.report.findings.iter().filter(|it| it.rule.severity == Severity::Lethal);
+        // The models always sync a database's logs.
+        let critical = self.report.findings.iter().filter(|it| {
+            it.rule.severity == Severity::Lethal || it.rule.id == "statements/commits-not-synced"
+        });
         Ok(critical.filter(|finding| kept.iter().all(|kept| kept.rule != finding.rule)).collect())
     }
 }

@@ -1,7 +1,7 @@
 //! Assesses one cluster: its dependencies, risks, recovery figures, improvements and DR options.
 
 pub(crate) mod advice;
-pub(crate) mod changes;
+pub mod changes;
 mod cluster;
 pub mod cluster_settings;
 pub mod config_files;
@@ -20,6 +20,7 @@ pub(crate) mod rollout;
 mod simulator;
 mod trades;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use hadr_campaign::assessment::Targets;
@@ -66,6 +67,8 @@ pub struct ClusterAssessment<'a> {
     pub outcomes: Vec<Outcome>,
     /// The systems without a workload, and the failure classes that have a target but no failure.
     pub untested: Vec<String>,
+    /// The services that fail without any fault. The outcomes leave them out.
+    pub broken_services: Vec<String>,
     pub advice: Advice,
     pub dr: Option<DrStudy>,
     pub notes: Notes,
@@ -102,14 +105,16 @@ pub fn assess<'a>(
 ) -> Result<ClusterAssessment<'a>, Error> {
     let simulator = &Simulator { evaluator, targets, seeds: seeds.clone(), may_stop_early };
     let cluster = Cluster::new(inspection, &evaluator.registry)?;
-    let scenario = cluster.scenario()?;
     let dr_designs = dr.map(|inputs| dr::designs(&cluster, inputs, simulator)).transpose()?;
+    let cluster = cluster.without_broken_services(simulator)?;
+    let scenario = cluster.scenario()?;
     let graph = dependencies::graph(&cluster.design(), &inspection.report);
     let mut impacts = graph.impacts();
-    let failures = failures::applicable(&cluster.design(), &scenario, &impacts)?;
     // The real service may well be redundant. The report lists these servers as assumed.
-    let invented = inspection.source.coverage().invented_hosts;
-    impacts.retain(|impact| impact.kind != graph::Kind::Host || !invented.contains(&impact.name));
+    let coverage = inspection.source.coverage();
+    impacts
+        .retain(|it| it.kind != graph::Kind::Host || !coverage.invented_hosts.contains(&it.name));
+    let failures = failures::applicable(&cluster.design(), &scenario, &impacts, &coverage)?;
     let risks = risks::ranked(&cluster, simulator)?;
     // The search needs the findings as they were checked.
     let mut reported_risks = risks.clone();
@@ -129,7 +134,17 @@ pub fn assess<'a>(
         notes.extend(assessment.dr.iter().flat_map(|study| study.notes.clone()));
         notes.extend(cluster.assumptions(&scenario));
         notes.extend(assessment.is_interim.then(|| assessment.remaining_work(&seeds, wants_dr)));
-        assessment.notes = notes;
+        // These qualify the model rather than the user's cluster.
+        let is_about_model =
+            |note: &Note| note.kind == NoteKind::NotModelled && note.disaster.is_none();
+        let mut kinds = BTreeSet::new();
+        let demoted = notes.into_iter().map(|note| {
+            // One failure is enough to show a kind of harm.
+            let is_repeat = note.disaster.is_some() && !kinds.insert(note.kind);
+            let affects_answer = note.affects_answer && !is_about_model(&note) && !is_repeat;
+            note.affecting_answer(affects_answer)
+        });
+        assessment.notes = demoted.collect();
         assessment.untested = assessment.find_untested(&cluster, &scenario);
     };
     let announce = |assessment: &mut ClusterAssessment<'_>| {
@@ -146,6 +161,7 @@ pub fn assess<'a>(
         failures: failures.clone(),
         outcomes: Vec::new(),
         untested: Vec::new(),
+        broken_services: cluster.broken_services.clone(),
         advice: Advice::default(),
         dr: None,
         notes: Notes::default(),
@@ -178,7 +194,9 @@ pub fn assess<'a>(
 
 impl ClusterAssessment<'_> {
     fn find_untested(&self, cluster: &Cluster<'_>, scenario: &Scenario) -> Vec<String> {
-        let mut untested = untested_systems(scenario, scenario);
+        let whole =
+            if self.broken_services.is_empty() { scenario } else { &self.inspection.scenario };
+        let mut untested = untested_systems(whole, whole);
         if failures::is_stand_in(&cluster.design(), "namenode") {
             untested.push("HDFS (pass hdfs-site.xml)".to_string());
         }
@@ -212,7 +230,10 @@ impl ClusterAssessment<'_> {
         let mut results = Vec::from_iter(self.outcomes.iter().map(|one| one.meets(&self.targets)));
         results.push(Some(self.risks.count(Severity::Lethal) == 0));
         results.extend(self.dr.as_ref().map(DrStudy::passes));
-        results.extend((self.outcomes.is_empty() || !self.untested.is_empty()).then_some(None));
+        let is_contradicted =
+            !self.inspection.source.coverage().inventory.contradictions.is_empty();
+        let is_partial = !self.untested.is_empty() || !self.broken_services.is_empty();
+        results.extend((self.outcomes.is_empty() || is_partial || is_contradicted).then_some(None));
         all_hold(&results)
     }
 }

@@ -9,6 +9,7 @@ use hadr_campaign::internal::{
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
 use hadr_runner::internal::evidence;
 use hadr_runner::record::Record;
+use hadr_scenario::Scenario;
 use hadr_systems::notes::Notes;
 use serde::Serialize;
 
@@ -52,6 +53,8 @@ pub struct Outcome {
     /// The roles of the daemons that a fault hit in some run.
     #[serde(skip)]
     pub(crate) roles_hit: BTreeSet<String>,
+    /// The hosts that lost power in some run, if the failure is the loss of one host.
+    pub lost_hosts: BTreeSet<String>,
     #[serde(skip)]
     pub(crate) notes: Notes,
 }
@@ -63,6 +66,18 @@ fn why_not_measured(records: &[Record], figures: &CellFigures) -> Option<String>
     }
     let gap = records.iter().find_map(|record| record.gaps.first());
     figures.services.is_empty().then(|| gap.map_or("no workload".into(), ToString::to_string))
+}
+
+fn lost_hosts(case: &Case) -> BTreeSet<String> {
+    let scenario = case.scenario.as_deref().filter(|_| case.model.class() == FailureClass::Host);
+    let Some(Scenario { topology, faults, .. }) = scenario else { return BTreeSet::new() };
+    let runs = case.runs.records().iter().flat_map(|record| faults.iter().zip(&record.faults));
+    let losses = runs.filter(|(fault, _)| fault.kind == hadr_faults::Kind::PowerLoss);
+    let names = BTreeSet::from_iter(losses.flat_map(|(_, run)| run.target.split(' ')));
+    let hosts = topology.processes.iter().map(|it| (&it.name, &topology.hosts[it.host].name));
+    let lost =
+        hosts.filter(|(process, host)| names.contains(&***process) || names.contains(&***host));
+    lost.map(|(_, host)| host.clone()).collect()
 }
 
 impl Outcome {
@@ -89,6 +104,7 @@ impl Outcome {
             class: FailureClass::Host,
             samples: Samples::default(),
             roles_hit: BTreeSet::new(),
+            lost_hosts: BTreeSet::new(),
             notes: Notes::default(),
         }
     }
@@ -130,6 +146,7 @@ impl Outcome {
             class,
             samples: figures.samples,
             roles_hit,
+            lost_hosts: lost_hosts(case),
             notes,
         }
     }

@@ -5,29 +5,23 @@ use std::sync::Arc;
 use hadr_campaign::internal::Batch;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
+use hadr_systems::tuning::Pause;
 use serde::Serialize;
 
 use super::changes::Change;
-use super::cluster::{Cluster, count};
-use super::config_files::ZOO_CFG;
+use super::cluster::Cluster;
 use super::failures::StandardFailure;
 use super::simulator::Simulator;
 use crate::Error;
 
 const RUNS: u64 = 3;
-/// The paused daemon, its selector, the role that fails over and the pauses in seconds.
-const PAUSES: [(&str, &str, &str, [u64; 4]); 3] = [
-    ("NameNode", "active-namenode", "namenode", [15, 30, 60, 120]),
-    ("ZKFC", "active-zkfc", "namenode", [3, 7, 15, 45]),
-    ("ZooKeeper leader", "zk-leader", "zookeeper", [3, 7, 15, 45]),
-];
 
 #[derive(Serialize)]
 pub struct PauseCost {
     pub daemon: &'static str,
     pub pause_s: u64,
     pub runs: usize,
-    /// The runs with a failover.
+    /// The runs in which the daemon lost its role or exited.
     pub before: usize,
     pub after: usize,
 }
@@ -41,13 +35,12 @@ pub(crate) fn costs(
     let designs = [cluster.scenario()?, changed.clone()];
     let runnable =
         designs.each_ref().map(|one| simulator.evaluator.rejection(one).is_none().then_some(one));
-    let is_relevant = |role| match role {
-        "namenode" => 0 < count(&designs[0], "zkfc"),
-        _ => changes.iter().flat_map(|change| &change.edits).any(|edit| edit.file == ZOO_CFG),
-    };
+    let mut pauses = Vec::from_iter(changes.iter().flat_map(|change| change.pauses).copied());
+    pauses.sort_by_key(|pause| pause.daemon);
+    pauses.dedup();
     let (mut cases, mut scenarios) = (Vec::new(), Vec::new());
-    for (daemon, target, role, lengths) in PAUSES {
-        for pause_s in lengths.into_iter().filter(|_| is_relevant(role)) {
+    for Pause { daemon, selector: target, role, seconds } in pauses {
+        for pause_s in seconds {
             let fields = format!(r#"kind="stop",target="{target}",pick="first",for="{pause_s}s""#);
             let pause = StandardFailure::new(daemon, &fields, &cluster.vocabulary)?.disaster;
             cases.push((daemon, role, pause_s));
@@ -64,7 +57,10 @@ pub(crate) fn costs(
             let later =
                 record.failovers.iter().filter(|it| paused_at.is_some_and(|at| at <= it.at));
             let mut daemons = designs[0].topology.processes.iter().filter(|one| one.role == role);
-            daemons.any(|daemon| later.clone().any(|failover| failover.from == daemon.name))
+            daemons.any(|daemon| {
+                later.clone().any(|failover| failover.from == daemon.name)
+                    || record.exits.iter().any(|exit| exit.process == daemon.name)
+            })
         };
         let [before, after] = [0, 1].map(|side| pair[side].iter().filter(fails_over).count());
         PauseCost { daemon, pause_s, runs: pair[1].len(), before, after }

@@ -37,7 +37,7 @@ impl Revision {
             old.revised(&[], [old.source.sets.clone(), overrides(&changes)].concat())
         };
         let inspection = inspection.ok()?;
-        let scenario = Cluster::new(&inspection, cluster.registry).ok()?.scenario().ok()?;
+        let scenario = cluster.changed(&inspection).ok()?.scenario().ok()?;
         let is_faithful = server_hosts(&old.scenario) == server_hosts(&inspection.scenario)
             && edits().all(|edit| takes_effect(edit, old, &inspection));
         is_faithful.then_some(Revision { inspection, scenario })
@@ -153,6 +153,10 @@ mod tests {
         let kdc = design.of_role("kdc").next().unwrap();
         let timeout = edit(&design, &design.effective_value(kdc, "kdc_timeout"), "3000").unwrap();
         changes.push(Change { edits: vec![timeout], ..changes[0].clone() });
+        let node = design.of_role("elasticsearch").next().unwrap();
+        let publish = design.effective_value(node, "cluster.publish.timeout");
+        let edits = vec![edit(&design, &publish, "30s").unwrap()];
+        changes.push(Change { edits, ..changes[0].clone() });
         for change in &changes {
             let revision = Revision::of(&cluster, std::slice::from_ref(change));
             assert!(revision.is_some(), "{}", change.edits[0].key);

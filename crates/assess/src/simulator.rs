@@ -62,12 +62,15 @@ impl Simulator<'_> {
         }
         let registry = &self.evaluator.registry;
         let vocabulary = Vocabulary::of(registry);
-        let prices = PriceList::default();
         let mut separated = design.clone();
         separate_clients(&mut separated.topology);
         let mut cases = Vec::from_iter(failures.iter().map(|failure| {
             let design = if failure.is_of_place() { &separated } else { design };
-            let disaster = &failure.disaster;
+            let (disaster, mut prices) = (&failure.disaster, PriceList::default());
+            // A failure domain counts as a rack, but a node is replaced as fast as any host.
+            if failure.is_of_node {
+                prices.recovery.replace_rack = design.recovery().replace_host;
+            }
             let scenario = design.with_disaster(disaster, &vocabulary).ok().map(Arc::new);
             Case::new(scenario, RecoveryModel::new(design, &disaster.faults, &prices, registry))
         }));

@@ -19,14 +19,15 @@ pub(crate) fn new_harm(old: &Outcome, new: &Outcome) -> Option<String> {
     if old.not_measured.is_some() {
         return None;
     }
+    let is_worse = old.split_brain_grade < new.split_brain_grade;
     match new.split_brain_grade {
         _ if new.loses_data() && !old.loses_data() => Some("data is lost".into()),
-        grade if grade <= old.split_brain_grade => {
+        Grade::StaleReads if is_worse => Some("the old active serves stale reads".into()),
+        Grade::Divergence if is_worse => Some("two daemons accept conflicting writes".into()),
+        // An overlap of two actives that no client notices does no harm.
+        Grade::None | Grade::DualActive | Grade::StaleReads | Grade::Divergence => {
             new.violated.difference(&old.violated).next().map(|name| format!("{name} is violated"))
         }
-        Grade::StaleReads => Some("the old active serves stale reads".into()),
-        Grade::None | Grade::DualActive => Some("two daemons are active at once".into()),
-        Grade::Divergence => Some("two daemons accept conflicting writes".into()),
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Nameservices are resolved as in Hadoop's `HAUtil` and `DFSUtil`.
 
-use hadr_import::internal::{MINIMUM_COUNT, NEXT_FILE};
+use hadr_import::internal::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, STAND_IN};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};
@@ -67,9 +67,13 @@ impl<'a> Design<'a> {
         let all = scenario.topology.processes.iter().filter(move |process| {
             role == if process.built_by == STATELESS { STATELESS } else { &process.role }
         });
-        // Nothing is known about the HDFS daemons that an import assumes for YARN or HBase.
+        // Nothing is known about the daemons that an import adds only so that others can run. A
+        // scenario that was saved from an import shows those of HDFS by their hosts' names.
+        let has_stand_ins = self.markers(role).any(|marker| marker.key == STAND_IN);
         let is_assumed = |host: &str| host == "unknown-nn" || host.starts_with("unknown-dn");
-        let all = all.filter(move |it| !is_assumed(&scenario.topology.hosts[it.host].name));
+        let all = all.filter(move |it| {
+            !has_stand_ins && !is_assumed(&scenario.topology.hosts[it.host].name)
+        });
         all.filter(move |process| role != "zookeeper" || !joins(process))
     }
 
@@ -158,9 +162,22 @@ impl<'a> Design<'a> {
         self.said.iter().any(|setting| setting.key == NEXT_FILE)
     }
 
+    /// The import's marks on the servers of `role`, which precede the settings.
+    fn markers<'r>(&self, role: &'r str) -> impl Iterator<Item = &'a RawSetting> + use<'a, 'r> {
+        let markers =
+            self.said.iter().take_while(|it| [ASSUMED_SERVER, STAND_IN].contains(&&*it.key));
+        markers.filter(move |marker| marker.only.as_deref() == Some(role))
+    }
+
+    /// Whether the import added a server that no file shows.
+    pub(crate) fn is_assumed(&self, process: &ProcessSpec) -> bool {
+        self.markers(&process.role).any(|marker| marker.value == self.host(process))
+    }
+
     /// Whether the files allow more servers of `role` than were imported.
     pub(crate) fn may_have_more(&self, role: &str) -> bool {
         self.all_of(MINIMUM_COUNT).any(|marker| marker.only.as_deref() == Some(role))
+            || self.markers(role).next().is_some()
     }
 
     /// The HA nameservices. Empty for a client configuration.

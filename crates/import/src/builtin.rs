@@ -60,12 +60,18 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     let (table, vocabulary) = (&draft.table, draft.vocabulary);
     let mut cluster = std::mem::take(&mut draft.cluster);
     let servers = zoo_cfg::read_servers(&zoo)?;
-    let has_others = !yarn.properties.is_empty() || hbase.is_some() || !export.brokers.is_empty();
+    let is_alone = draft.inputs.files().count() == 1;
+    let has_foreign_vip = stack.leave_out_foreign_vip(&mut cluster, is_alone);
+    let has_others = has_foreign_vip && keys.properties.is_empty()
+        || !yarn.properties.is_empty()
+        || hbase.is_some()
+        || !export.brokers.is_empty();
     let has_hadoop =
         !keys.properties.is_empty() && (!has_others || crate::yarn::describes_hdfs(&keys));
     let is_standalone = zoo_cfg::is_standalone(&zoo, has_hadoop);
     let servers = Some(servers).filter(|servers| !servers.is_empty() || is_standalone);
     cluster.has_zoo_cfg = !zoo.is_empty();
+    cluster.zoo_cfg_start = zoo.iter().map(|line| line.place).min().unwrap_or_default();
     if stack.is_empty() && !has_others || has_hadoop || cluster.has_zoo_cfg {
         let routers = crate::routers::Routers::find(&mut keys);
         let hdfs = if has_hadoop { &mut keys } else { &mut Default::default() };
@@ -75,7 +81,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
         }
     }
     for (role, host, place) in export.impala_daemons {
-        cluster.run(&table.host(&host, place)?, ImportedProcess::new(role));
+        cluster.facts.state(&table.host(&host, place)?, ImportedProcess::new(role), place);
     }
     if !stack.is_empty() {
         cluster = stack.add(cluster, table)?;

@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
-use super::coverage::Guesses;
+use super::coverage::Manager;
 use super::datanodes::{DATANODE, DATANODES_MAX};
 use super::hosts::{HostTable, NAMES_MAX};
+use super::inventory::{Facts, gaps};
 use super::resources::{ResolvedProperty, Resources};
 use super::secrets::redact;
 use super::zoo_cfg::Server;
@@ -25,8 +26,7 @@ pub(super) struct ImportedProcess {
 /// The topology derived from the imported files.
 #[derive(Default)]
 pub(super) struct Cluster {
-    /// In order of first mention.
-    pub(super) hosts: Vec<(String, Vec<ImportedProcess>)>,
+    pub(super) facts: Facts,
     /// Nameservice IDs, or a single `None` without HA.
     pub(super) groups: Vec<Option<String>>,
     /// New names for NameNode IDs that clash between nameservices. Key suffixes are renamed to
@@ -43,6 +43,8 @@ pub(super) struct Cluster {
     pub(super) client_only: bool,
     /// The files include ZooKeeper's own settings.
     pub(super) has_zoo_cfg: bool,
+    /// The first of those settings.
+    pub(super) zoo_cfg_start: SourcePos,
     /// The databases are PostgreSQL servers under Patroni.
     pub(super) is_postgres: bool,
     /// The database configuration has options that MariaDB does not support.
@@ -65,27 +67,14 @@ pub(super) struct Cluster {
     pub(super) default_fs_note: Option<(SourcePos, String)>,
     /// The settings that are read, but whose values are not fully simulated.
     pub(super) partly_modelled: Vec<SourcePos>,
-    pub(super) guesses: Guesses,
+    pub(super) manager: Option<Manager>,
+    /// The load balancers that clients reach through a virtual IP.
+    pub(super) behind_vip: Vec<&'static str>,
     /// The services that are known to be left out, by name.
     pub(super) unassessed: Vec<(SourcePos, String)>,
-    /// The placeholder host of a standalone ZooKeeper server that no file has named yet.
-    pub(super) unnamed_zookeeper: Option<String>,
 }
 
 impl Cluster {
-    pub(super) fn run(&mut self, host: &str, run: ImportedProcess) {
-        match self.hosts.iter_mut().find(|(name, _)| name == host) {
-            Some((_, processes)) => processes.push(run),
-            None => self.hosts.push((host.to_string(), vec![run])),
-        }
-    }
-
-    /// Adds a server that no file shows. Results report these as assumed.
-    pub(super) fn assume(&mut self, host: &str, run: ImportedProcess) {
-        self.guesses.servers.push((run.role, host.to_string()));
-        self.run(host, run);
-    }
-
     pub(super) fn note(&mut self, place: SourcePos, note: &str) {
         self.notes.push((place, note.to_string()));
     }
@@ -98,11 +87,11 @@ impl Cluster {
 
     /// The host of each process with `role`, in numbering order.
     pub(super) fn hosts_of(&self, role: &str) -> impl Iterator<Item = &String> {
-        let all = self
-            .hosts
-            .iter()
-            .flat_map(|(host, processes)| processes.iter().map(move |run| (host, run)));
-        all.filter(move |(_, run)| run.role == role).map(|(host, _)| host)
+        self.facts.servers().filter(move |(_, server)| server.role == role).map(|(host, _)| host)
+    }
+
+    pub(super) fn runs(&self, role: &str, host: &str) -> bool {
+        self.hosts_of(role).any(|own| own == host)
     }
 
     pub(super) fn count(&self, role: &str) -> usize {
@@ -113,7 +102,7 @@ impl Cluster {
     /// that length, but separate files or containers are not: a release accepted them.
     pub(super) fn oversized_roles(&self) -> Vec<String> {
         let mut counts = BTreeMap::<&str, usize>::new();
-        for process in self.hosts.iter().flat_map(|(_, processes)| processes) {
+        for (_, process) in self.facts.servers() {
             *counts.entry(process.role).or_default() += 1;
         }
         let notes = counts.into_iter().filter_map(|(role, count)| {
@@ -133,21 +122,10 @@ impl Cluster {
         &self,
     ) -> impl Iterator<Item = (String, &(Vec<String>, SourcePos))> {
         let processes =
-            self.hosts.iter().flat_map(|(_, processes)| processes).filter(|run| run.role == ZKFC);
+            self.facts.servers().map(|(_, server)| server).filter(|run| run.role == ZKFC);
         (1_u32..).zip(processes).filter_map(|(number, run)| {
             Some((format!("{ZKFC}{number}"), self.partial_quorums.get(run.group.as_ref()?)?))
         })
-    }
-
-    /// Moves `host` ahead of all other hosts that run `role`, including those from earlier files.
-    pub(super) fn put_first(&mut self, role: &str, host: &str) {
-        let at = |host: &str| self.hosts.iter().position(|(name, _)| name == host);
-        let first = self.hosts_of(role).next().and_then(|one| at(one));
-        if let Some((first, at)) = first.zip(at(host))
-            && first < at
-        {
-            self.hosts[first..=at].rotate_right(1);
-        }
     }
 }
 
@@ -166,8 +144,6 @@ pub(super) const SECONDARY: &str = "secondary-namenode";
 pub(super) const FILER: &str = "filer";
 
 pub(super) const SHARED_EDITS: &str = "dfs.namenode.shared.edits.dir";
-/// The number of JournalNodes or ZooKeeper servers assumed when the files list none.
-pub(super) const PLACEHOLDER_COUNT: u32 = 3;
 /// Prefixes of the keys that list nameservices, NameNodes, JournalNodes or ZooKeeper servers.
 const LIST_KEYS: &[&str] = &[
     "dfs.nameservices",
@@ -385,14 +361,15 @@ impl ClusterBuilder<'_> {
             consistency::check_shared_edits_spelling(self.keys)?;
             let note = format!(
                 "{SHARED_EDITS} is not set, so this is treated as a client configuration; assuming \
-                 {PLACEHOLDER_COUNT} JournalNodes, {PLACEHOLDER_COUNT} ZooKeeper servers and \
-                 fencing by shell(/bin/true)"
+                 automatic failover and fencing by shell(/bin/true)"
             );
             self.note(place, &note);
             self.cluster.client_only = true;
             return Ok(ids);
         }
         for group in others {
+            let reason = "it has no shared edits in these files, so it is a remote nameservice";
+            self.cluster.facts.state_unmodelled(NAMENODE, (&sanitize_name(&group), place), reason);
             let note =
                 format!("{SHARED_EDITS} is not set for {group}; skipping it as a remote cluster");
             self.note(place, &note);
@@ -503,9 +480,21 @@ impl ClusterBuilder<'_> {
             let renamed = self.cluster.renamed.get(&(group.to_string(), id.clone()));
             let name = Some(renamed.cloned().unwrap_or_else(|| id.clone()));
             let group = Some(sanitize_name(group));
-            self.run(&host, ImportedProcess { role: NAMENODE, name, group: group.clone() });
+            let (place, facts) = (self.place(&key), &mut self.cluster.facts);
+            facts.state(
+                &host,
+                ImportedProcess { role: NAMENODE, name, group: group.clone() },
+                place,
+            );
             if automatic {
-                self.run(&host, ImportedProcess { role: ZKFC, name: None, group });
+                facts.state(&host, ImportedProcess { role: ZKFC, name: None, group }, place);
+            }
+            if self.cluster.client_only {
+                facts.doubt(
+                    ZKFC,
+                    (&host, place),
+                    "a client's files do not show automatic failover",
+                );
             }
         }
         let provider = format!("dfs.client.failover.proxy.provider.{group}");
@@ -533,7 +522,10 @@ impl ClusterBuilder<'_> {
         }
         match self.shared_edits_uri(group, ids) {
             Some(shared) => self.shared_edits(group, &shared)?,
-            None => self.add_placeholders(JOURNALNODE, "unknown-jn"),
+            None => {
+                let place = self.place("dfs.nameservices");
+                self.cluster.facts.lack(JOURNALNODE, &gaps::JOURNALNODES, place);
+            }
         }
         let has_zkfc = automatic && !self.cluster.client_only;
         for id in ids {
@@ -559,10 +551,9 @@ impl ClusterBuilder<'_> {
             let note = "assuming the shared edits directory is an NFS mount that all NameNodes \
                         use; a local directory would not be shared";
             self.note(place, note);
-            self.run(
-                "nfs1",
-                ImportedProcess { role: FILER, name: None, group: Some(sanitize_name(group)) },
-            );
+            let filer =
+                ImportedProcess { role: FILER, name: None, group: Some(sanitize_name(group)) };
+            self.cluster.facts.state_unnamed("nfs1", filer, place);
             return Ok(());
         };
         let (authority, id) = rest.split_once('/').unwrap_or((rest, ""));
@@ -578,7 +569,8 @@ impl ClusterBuilder<'_> {
             let port = host_and_port(address).1.map_or("8485", str::trim);
             let group = self.dedicated_journals.contains(group).then(|| sanitize_name(group));
             if self.journals.insert((host.clone(), port.to_string(), group.clone())) {
-                self.run(&host, ImportedProcess { role: JOURNALNODE, name: None, group });
+                let journal = ImportedProcess { role: JOURNALNODE, name: None, group };
+                self.cluster.facts.state(&host, journal, place);
             }
             journals += 1;
         }
@@ -645,14 +637,6 @@ impl ClusterBuilder<'_> {
         }
     }
 
-    pub(super) fn add_placeholders(&mut self, role: &'static str, host: &str) {
-        for host in (1..=PLACEHOLDER_COUNT).map(|number| format!("{host}{number}")) {
-            if self.cluster.hosts.iter().all(|(known, _)| *known != host) {
-                self.cluster.assume(&host, ImportedProcess::new(role));
-            }
-        }
-    }
-
     fn single_namenode(&mut self) -> Result<(), SpannedError> {
         let address = self.keys.take(RPC);
         self.keys.take(HTTP); // the same host
@@ -669,12 +653,16 @@ impl ClusterBuilder<'_> {
         };
         consistency::check_not_nameservice(self.keys, host_and_port(address).0)?;
         let host = self.host_of(address, "fs.defaultFS")?;
-        self.run(&host, ImportedProcess::new(NAMENODE));
-        let secondary = self.keys.take("dfs.namenode.secondary.http-address");
-        let explicit = secondary.as_deref().filter(|address| !address.starts_with("0.0.0.0"));
+        let place = self.keys.place(RPC).unwrap_or_else(|| self.place("fs.defaultFS"));
+        self.cluster.facts.state(&host, ImportedProcess::new(NAMENODE), place);
         let key = "dfs.namenode.secondary.http-address";
-        let host = explicit.map_or(Ok(host), |address| self.host_of(address, key))?;
-        self.run(&host, ImportedProcess::new(SECONDARY));
+        match self.keys.take(key).filter(|address| !address.starts_with("0.0.0.0")) {
+            Some(address) => {
+                let (host, place) = (self.host_of(&address, key)?, self.place(key));
+                self.cluster.facts.state(&host, ImportedProcess::new(SECONDARY), place);
+            }
+            None => self.cluster.facts.lack(SECONDARY, &gaps::SECONDARY, place),
+        }
         self.cluster.groups.push(None);
         Ok(())
     }
@@ -682,10 +670,6 @@ impl ClusterBuilder<'_> {
     /// The canonical host name in `host:port`.
     pub(super) fn host_of(&self, address: &str, key: &str) -> Result<String, SpannedError> {
         self.table.host(host_and_port(address).0, self.place(key))
-    }
-
-    pub(super) fn run(&mut self, host: &str, run: ImportedProcess) {
-        self.cluster.run(host, run);
     }
 
     pub(super) fn note(&mut self, place: SourcePos, note: &str) {

@@ -60,8 +60,8 @@ pub(crate) fn convert(
 ) -> Result<Imported, Diagnostic> {
     let said = raw_settings::collect(&draft);
     let (cluster, mut notes) = (take(&mut draft.cluster), take(&mut draft.notes));
-    let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
-    notes.extend(draft.table.complete(&hosts, &crate::coverage::invented_hosts(&cluster)));
+    let hosts: Vec<&str> = cluster.facts.hosts().iter().map(|(host, _)| host.as_str()).collect();
+    notes.extend(draft.table.complete(&hosts, &crate::inventory::invented_hosts(&cluster.facts)));
     let partly_modelled = cluster.partly_modelled.clone();
     Converter {
         vocabulary: draft.vocabulary,
@@ -216,7 +216,7 @@ impl Converter<'_> {
 
     /// Limits the observer setting to one NameNode, since the others have their own files.
     fn restrict_observer(&mut self, keys: &mut ImportedSection, cluster: &mut Cluster) {
-        let processes = cluster.hosts.iter().flat_map(|(_, processes)| processes);
+        let processes = cluster.facts.servers().map(|(_, server)| server);
         let namenodes = processes.filter(|run| run.role == NAMENODE);
         let mut all = namenodes.filter_map(|run| Some((run.name.as_ref()?, &run.group)));
         let own = all.clone().find(|(name, _)| Some(*name) == cluster.local_namenode.as_ref());

@@ -1,11 +1,6 @@
 //! What an import does not cover: services without a model, and servers that no file shows.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use hadr_scenario::syntax::diagnostic::SourcePos;
-
-use crate::cluster::Cluster;
-use crate::importer::Draft;
+use crate::inventory::{Inventory, StandIn};
 
 /// The limits of an import. Its findings and figures say nothing about these parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,6 +15,17 @@ pub struct Coverage {
     /// Set if the files leave the placement to a container platform. For example,
     /// `each pod has its own node`.
     pub assumed_placement: Option<&'static str>,
+    /// The roles whose loss is not to be simulated, because no model moves their virtual IP.
+    pub behind_vip: Vec<&'static str>,
+    pub inventory: Inventory,
+    /// Set if a cluster manager generates the daemons' files.
+    pub manager: Option<Manager>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Manager {
+    Cloudera,
+    Ambari,
 }
 
 /// A service that the files mention and the scenario lacks.
@@ -29,6 +35,8 @@ pub struct UnassessedService {
     pub name: String,
     /// Whether a simulated service calls it, so that its failure may be an outage.
     pub is_dependency: bool,
+    /// Whether it is a container or a resource that may have nothing to do with the cluster.
+    pub is_container: bool,
     /// The first file that shows it.
     pub file: String,
     /// `None` if only the file's name shows it.
@@ -46,7 +54,13 @@ pub struct AssumedServers {
     pub total: usize,
     /// Whether `total` is the fewest that the files allow. Otherwise there may be fewer.
     pub is_minimum: bool,
+    pub stand_in: Option<StandIn>,
 }
+
+/// The key of a raw setting whose `only` and value are the role and host of an assumed server.
+pub const ASSUMED_SERVER: &str = "<assumed server>";
+/// Like [`ASSUMED_SERVER`], for a server of a system that the files do not describe.
+pub const STAND_IN: &str = "<stand-in>";
 
 /// The key of a raw setting whose `only` is a role that may have more servers than were imported.
 pub const MINIMUM_COUNT: &str = "<minimum count>";
@@ -59,74 +73,3 @@ pub const OPENSEARCH: &str = "<OpenSearch>";
 
 /// The key of a raw setting that marks an Elasticsearch file without any means of discovery.
 pub const NO_SEEDS: &str = "<no seed hosts>";
-
-/// The servers that the importer has added on its own.
-#[derive(Default)]
-pub(crate) struct Guesses {
-    /// The role and host of each.
-    pub(crate) servers: Vec<(&'static str, String)>,
-    /// The roles for which the files give only a minimum count.
-    pub(crate) minimums: BTreeMap<&'static str, SourcePos>,
-    /// Any further server of these roles is only named in a setting.
-    pub(crate) installed: Vec<Installed>,
-}
-
-/// The hosts on which an export installs a role.
-pub(crate) struct Installed {
-    pub(crate) role: &'static str,
-    pub(crate) hosts: Vec<String>,
-    pub(crate) place: SourcePos,
-}
-
-/// Marks the servers that the settings name, but that the export does not install, as assumed.
-pub(crate) fn add_uninstalled(draft: &mut Draft<'_>) {
-    for Installed { role, hosts, place } in std::mem::take(&mut draft.cluster.guesses.installed) {
-        // Only the number is reliable, because a host group may have no real host names.
-        let surplus = draft.cluster.count(role).saturating_sub(hosts.len());
-        let is_missing = |host: &&String| hosts.iter().all(|it| !crate::same_host(it, host));
-        let missing = Vec::from_iter(draft.cluster.hosts_of(role).filter(is_missing).cloned());
-        for host in missing.into_iter().rev().take(surplus) {
-            let note = format!("assuming a {role} on {host}, where the export installs none");
-            draft.note(place, &note);
-            add_guesses(&mut draft.cluster, &[(role, host)]);
-        }
-    }
-}
-
-/// Marks the servers with one of these roles and hosts as assumed.
-pub(crate) fn add_guesses(cluster: &mut Cluster, unseen: &[(&'static str, String)]) {
-    for (role, name) in unseen {
-        let host = cluster.hosts_of(role).find(|host| crate::same_host(host, name));
-        let guess = host.map(|host| (*role, host.clone()));
-        let guess = guess.filter(|guess| !cluster.guesses.servers.contains(guess));
-        cluster.guesses.servers.extend(guess);
-    }
-}
-
-pub(crate) fn assumed_servers(cluster: &Cluster) -> Vec<AssumedServers> {
-    let Guesses { servers, minimums, .. } = &cluster.guesses;
-    let mut by_role = BTreeMap::from_iter(minimums.keys().map(|role| (*role, Vec::new())));
-    // A later file may have replaced the role, as keepalived replaces a load balancer.
-    let placed =
-        cluster.hosts.iter().flat_map(|(host, runs)| runs.iter().map(move |it| (it.role, host)));
-    let placed = BTreeSet::from_iter(placed);
-    for (role, host) in servers.iter().filter(|(role, host)| placed.contains(&(*role, host))) {
-        by_role.entry(role).or_default().push(host.clone());
-    }
-    let all = by_role.into_iter().map(|(role, hosts)| AssumedServers {
-        role,
-        is_minimum: hosts.is_empty(),
-        hosts,
-        total: cluster.count(role),
-    });
-    all.filter(|servers| 0 < servers.total).collect()
-}
-
-pub(crate) fn invented_hosts(cluster: &Cluster) -> Vec<String> {
-    let assumed =
-        BTreeSet::from_iter(cluster.guesses.servers.iter().map(|(role, host)| (*role, host)));
-    let hosts = cluster.hosts.iter();
-    let invented =
-        hosts.filter(|(host, runs)| runs.iter().all(|run| assumed.contains(&(run.role, host))));
-    invented.map(|(host, _)| host.clone()).collect()
-}

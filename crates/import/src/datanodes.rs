@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
-use crate::cluster::{Cluster, ImportedProcess, NAMENODE};
+use crate::cluster::{Cluster, ImportedProcess, NAMENODE, sanitize_name};
 use crate::host_files::is_loopback;
 use crate::hosts::HostTable;
 use crate::resources::Resources;
@@ -30,7 +30,11 @@ pub(crate) fn add(
         return Err(too_many(*place));
     }
     if let Some((_, place)) = workers.first().filter(|_| cluster.count(NAMENODE) == 0) {
-        cluster.note(*place, "skipping the DataNodes: the files name no NameNode");
+        let reason = "the files name no NameNode";
+        cluster.note(*place, &format!("skipping the DataNodes: {reason}"));
+        for (host, place) in workers {
+            cluster.facts.state_unmodelled(DATANODE, (&sanitize_name(host), *place), reason);
+        }
         return Ok(());
     }
     let is_single_host = cluster.hosts_of(NAMENODE).all(|host| is_loopback(host));
@@ -39,8 +43,9 @@ pub(crate) fn add(
         let host = table.host(name, *place)?;
         if is_loopback(&host) && !is_single_host {
             cluster.note(*place, "skipping localhost, which Hadoop lists as a worker by default");
+            cluster.facts.state_unmodelled(DATANODE, (&host, *place), "it is Hadoop's default");
         } else if seen.insert(host.clone()) {
-            cluster.run(&host, ImportedProcess::new(DATANODE));
+            cluster.facts.state(&host, ImportedProcess::new(DATANODE), *place);
         }
     }
     Ok(())

@@ -1,14 +1,15 @@
-//! Places the processes behind a keepalived virtual IP: LVS directors, or a keepalived daemon on
-//! each Metastore host.
+//! Places the processes behind a keepalived virtual IP: HAProxy instances, LVS directors, or a
+//! keepalived daemon on each Metastore host.
 //!
 //! The layouts follow the examples in keepalived's documentation.
 
-use hadr_scenario::syntax::diagnostic::SpannedError;
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
-use super::cluster::{Cluster, ImportedProcess};
+use super::cluster::{Cluster, ImportedProcess, sanitize_name};
 use super::haproxy::Server;
 use super::hive::{METASTORE, METASTORE_PROXY};
 use super::hosts::HostTable;
+use super::inventory::gaps;
 use super::keepalived::{Keepalived, OWNER_PRIORITY};
 use super::options::Line;
 use super::stack::METASTORE_PORTS;
@@ -16,8 +17,8 @@ use super::stack::METASTORE_PORTS;
 const ADDRESS: &str = "metastore-address";
 const DIRECTOR: &str = "metastore-lvs";
 const DAEMON: &str = "metastore-keepalived";
-/// Placeholder hosts pad a VRRP group to this size.
-const MIN_MEMBERS: usize = 2;
+
+type Hosts = Vec<(String, SourcePos)>;
 
 impl Keepalived {
     /// The real servers that are Metastores.
@@ -26,72 +27,108 @@ impl Keepalived {
         servers.filter(|server| METASTORE_PORTS.contains(&server.port.as_str()))
     }
 
-    /// The Metastore hosts: the real servers, or the VRRP members if there is no virtual server and
-    /// clients list at most one URI.
+    /// Whether the file only moves an address between hosts.
+    pub(super) const fn is_plain_vrrp(&self) -> bool {
+        self.instance.is_some() && self.virtual_servers.is_empty()
+    }
+
+    /// Clients that list several Metastores need no virtual IP.
+    pub(super) const fn has_vip_on_metastores(&self, uri_count: usize) -> bool {
+        self.is_plain_vrrp() && uri_count <= 1
+    }
+
+    /// The Metastore hosts that the file names: the VRRP members, or the real servers.
     pub(super) fn metastores(
         &self,
         uri_count: usize,
         table: &HostTable,
-    ) -> Result<Vec<String>, SpannedError> {
-        let hosts =
-            table.hosts(self.real_servers().map(|server| (server.host.as_str(), server.place)))?;
-        match &self.instance {
-            Some(_) if self.virtual_servers.is_empty() && uri_count <= 1 => {
-                self.members("metastore", table)
-            }
-            Some(_) | None => Ok(hosts),
+    ) -> Result<Hosts, SpannedError> {
+        if self.has_vip_on_metastores(uri_count) {
+            return self.members(table);
         }
+        table.hosts(self.real_servers().map(|server| (server.host.as_str(), server.place)))
     }
 
     /// The hosts in the VRRP group.
-    fn members(&self, placeholder: &str, table: &HostTable) -> Result<Vec<String>, SpannedError> {
+    fn members(&self, table: &HostTable) -> Result<Hosts, SpannedError> {
         let named = self.instance.iter().flat_map(|instance| &instance.hosts);
-        let mut hosts = table.hosts(named.map(|(host, place)| (host.as_str(), *place)))?;
-        let missing = hosts.len()..MIN_MEMBERS;
-        hosts.extend(missing.map(|number| format!("{placeholder}{}", number + 1)));
-        Ok(hosts)
+        table.hosts(named.map(|(host, place)| (host.as_str(), *place)))
     }
 
-    /// Replaces the Metastore proxy with the virtual IP or LVS director.
-    pub(super) fn add(&self, cluster: &mut Cluster, table: &HostTable) -> Result<(), SpannedError> {
-        let is_director = self.real_servers().next().is_some();
-        let vrrp = self.instance.as_ref();
-        if cluster.count(METASTORE_PROXY) == 0 {
-            if let Some(instance) = vrrp.filter(|_| !is_director) {
-                cluster.note(
-                    instance.place,
-                    "skipping this VRRP instance: no Metastore client uses its address",
-                );
+    /// Reports the file as not assessed.
+    pub(super) fn leave_out(&self, cluster: &mut Cluster) {
+        let reason = "no file shows a Metastore or HAProxy behind its address";
+        for (host, place) in self.instance.iter().flat_map(|instance| &instance.hosts) {
+            cluster.facts.state_unmodelled("keepalived", (&sanitize_name(host), *place), reason);
+        }
+        let place = self.instance.as_ref().map(|instance| instance.place);
+        let place = place.or(self.virtual_servers.first().map(|section| section.place));
+        cluster.note(place.unwrap_or_default(), &format!("skipping this file: {reason}"));
+        cluster.unassessed.push((place.unwrap_or_default(), "keepalived".to_string()));
+    }
+
+    /// Puts a load balancer on each VRRP member, in place of the one address that clients call.
+    pub(super) fn add_proxies(
+        &self,
+        role: &'static str,
+        cluster: &mut Cluster,
+        table: &HostTable,
+    ) -> Result<(), SpannedError> {
+        let Some(instance) = &self.instance else { return Ok(()) };
+        // Clients that list several load balancers do not use the virtual IP.
+        if !cluster.facts.expects(role) || 1 < cluster.count(role) {
+            return Ok(());
+        }
+        for (address, place) in cluster.facts.withdraw(role) {
+            cluster.facts.state_unmodelled(role, (&address, place), "it is the virtual IP");
+        }
+        for (host, place) in self.members(table)? {
+            cluster.facts.state(&host, ImportedProcess::new(role), place);
+        }
+        cluster.facts.lack(role, &gaps::VRRP_PROXIES, instance.place);
+        let note = "the virtual IP is modelled as clients that try each HAProxy host in turn";
+        cluster.note(instance.place, note);
+        cluster.behind_vip.push(role);
+        cluster.unassessed.push((instance.place, "the failover of HAProxy's virtual IP".into()));
+        Ok(())
+    }
+
+    /// Puts the virtual IP or LVS director in front of the Metastores, if clients call it.
+    pub(super) fn add(
+        &self,
+        cluster: &mut Cluster,
+        is_used: bool,
+        table: &HostTable,
+    ) -> Result<(), SpannedError> {
+        let first_server = self.real_servers().next();
+        if !is_used {
+            if let Some(instance) = self.instance.as_ref().filter(|_| first_server.is_none()) {
+                let note = "skipping this VRRP instance: no Metastore client uses its address";
+                cluster.note(instance.place, note);
             }
             return Ok(());
         }
-        let front = if vrrp.is_some() { ADDRESS } else { DIRECTOR };
-        for (host, processes) in &mut cluster.hosts {
-            for run in processes.iter_mut().filter(|run| run.role == METASTORE_PROXY) {
-                run.role = front;
-                if host == "haproxy" {
-                    *host = "keepalived".to_string();
+        let (front, gap) = match self.instance {
+            Some(_) => (ADDRESS, &gaps::VIRTUAL_IP),
+            None => (DIRECTOR, &gaps::LOAD_BALANCER),
+        };
+        for (host, place) in cluster.facts.withdraw(METASTORE_PROXY) {
+            cluster.facts.state(&host, ImportedProcess::new(front), place);
+        }
+        let place = self.instance.as_ref().map(|instance| instance.place);
+        let place = place.or(first_server.map(|server| server.place)).unwrap_or_default();
+        cluster.facts.lack(front, gap, place);
+        match (&self.instance, first_server) {
+            (None, _) => {}
+            (Some(_), Some(_)) => {
+                for (host, place) in self.members(table)? {
+                    cluster.facts.state(&host, ImportedProcess::new(DIRECTOR), place);
                 }
+                cluster.facts.lack(DIRECTOR, &gaps::VRRP_DIRECTORS, place);
             }
-        }
-        let Some(instance) = vrrp else { return Ok(()) };
-        if instance.hosts.len() < MIN_MEMBERS {
-            let note =
-                "unicast_src_ip and unicast_peer do not name both hosts; using placeholder hosts";
-            cluster.note(instance.place, note);
-            let (role, name) =
-                if is_director { (DIRECTOR, "director") } else { (METASTORE, "metastore") };
-            let missing = self.members(name, table)?.split_off(instance.hosts.len());
-            cluster.guesses.servers.extend(missing.into_iter().map(|host| (role, host)));
-        }
-        if is_director {
-            let hosts = self.members("director", table)?;
-            hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(DIRECTOR)));
-            return Ok(());
-        }
-        for (_, processes) in &mut cluster.hosts {
-            if processes.iter().any(|run| run.role == METASTORE) {
-                processes.push(ImportedProcess::new(DAEMON));
+            (Some(_), None) => {
+                cluster.facts.lack(METASTORE, &gaps::VRRP_METASTORES, place);
+                cluster.facts.lack(DAEMON, &gaps::VRRP_DAEMONS, place);
             }
         }
         Ok(())
@@ -103,7 +140,7 @@ impl Keepalived {
         self.notes.iter().for_each(|(place, note)| cluster.note(*place, note));
         // Only one host can own the address.
         let first = [(DAEMON, "keepalived1"), (DIRECTOR, "lvs1")];
-        let first = first.into_iter().find(|(role, _)| cluster.count(role) != 0);
+        let first = first.into_iter().find(|(role, _)| cluster.facts.expects(role));
         let owner =
             lines.iter_mut().find(|line| line.key == "priority" && line.value == OWNER_PRIORITY);
         if let Some((line, (_, name))) = owner.zip(first) {

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
-use super::cluster::{Cluster, ClusterBuilder, ImportedProcess, PLACEHOLDER_COUNT, ZOOKEEPER};
+use super::cluster::{ClusterBuilder, ImportedProcess, ZOOKEEPER};
 use super::display::name_list;
+use super::inventory::{Need, gaps};
 use super::zoo_cfg::Server;
 use super::{host_and_port, same_host};
 
@@ -63,6 +64,7 @@ impl ClusterBuilder<'_> {
                     place,
                     &format!("assuming {key} names the same ensemble as {}", common.key),
                 );
+                list.hosts.iter().for_each(|host| self.cluster.facts.refer(ZOOKEEPER, host, place));
                 continue;
             }
             if has_zoo {
@@ -96,22 +98,17 @@ impl ClusterBuilder<'_> {
     }
 
     fn add_separate_ensemble(&mut self, list: ConnectString) {
-        let ConnectString { key, mut hosts, groups, .. } = list;
-        let is_assumed = hosts.is_empty();
-        if hosts.is_empty() {
-            self.note(
-                self.place(&key),
-                &format!("{key}: cannot determine the servers; assuming {PLACEHOLDER_COUNT}"),
-            );
-            hosts.extend(
-                (1..=PLACEHOLDER_COUNT).map(|n| format!("unknown-{}-zk{n}", groups.join("-"))),
-            );
-        }
+        let ConnectString { key, hosts, groups, .. } = list;
+        let (place, facts) = (self.place(&key), &mut self.cluster.facts);
         for group in groups {
+            let (prefix, group) = (format!("{group}-zk"), Some(group));
             for (number, host) in (1_u32..).zip(&hosts) {
-                let (name, group) = (Some(format!("{group}-zk{number}")), Some(group.clone()));
-                let add = if is_assumed { Cluster::assume } else { Cluster::run };
-                add(&mut self.cluster, host, ImportedProcess { role: ZOOKEEPER, name, group });
+                let (name, group) = (Some(format!("{prefix}{number}")), group.clone());
+                facts.state(host, ImportedProcess { role: ZOOKEEPER, name, group }, place);
+            }
+            if hosts.is_empty() {
+                let need = Need::new(ZOOKEEPER, &gaps::SEPARATE_ENSEMBLE, place);
+                facts.need(Need { group, prefix: Some(prefix), ..need });
             }
         }
     }
@@ -178,32 +175,32 @@ impl ClusterBuilder<'_> {
         }
         let is_unknown = self.cluster.client_only || self.cluster.has_zoo_cfg && servers.is_none();
         let voters = match servers {
-            Some(servers) => self.voters(servers, named, place)?,
-            None => (1..).map(|n: u32| format!("zk{n}")).zip(named.iter().cloned()).collect(),
+            Some(servers) => {
+                named.iter().for_each(|host| self.cluster.facts.refer(ZOOKEEPER, host, place));
+                self.voters(servers, named, place)?
+            }
+            None => {
+                let voter =
+                    |(id, host): (u32, &String)| self.state_voter(&id.to_string(), host, place);
+                (1..).zip(named).map(voter).collect()
+            }
         };
         if (is_unknown || list.is_unresolved) && voters.is_empty() {
-            if list.is_unresolved {
-                self.note(
-                    place,
-                    &format!(
-                        "{}: cannot determine the servers; assuming {PLACEHOLDER_COUNT}",
-                        list.key
-                    ),
-                );
-            }
-            self.add_placeholders(ZOOKEEPER, "unknown-zk");
+            self.cluster.facts.lack(ZOOKEEPER, &gaps::ENSEMBLE, place);
         } else if automatic && voters.is_empty() {
             let message = "automatic failover is enabled, but no ZooKeeper servers are configured";
             return Err(SpannedError::at(self.place(AUTOMATIC), message)
                 .hint("pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg"));
         }
-        for (name, host) in &voters {
-            self.run(
-                host,
-                ImportedProcess { role: ZOOKEEPER, name: Some(name.clone()), group: None },
-            );
-        }
         Ok(voters)
+    }
+
+    /// Returns the server's name and host.
+    fn state_voter(&mut self, id: &str, host: &str, place: SourcePos) -> (String, String) {
+        let name = format!("zk{id}");
+        let process = ImportedProcess { role: ZOOKEEPER, name: Some(name.clone()), group: None };
+        self.cluster.facts.state(host, process, place);
+        (name, host.to_string())
     }
 
     /// The voters in `zoo.cfg`, falling back to the connect string if it lists none.
@@ -215,9 +212,14 @@ impl ClusterBuilder<'_> {
     ) -> Result<Vec<(String, String)>, SpannedError> {
         if servers.is_empty() {
             // Standalone mode: there is only one server.
-            let hosts = named.first().cloned().unwrap_or_else(|| "zk1".to_string());
-            self.cluster.unnamed_zookeeper = named.is_empty().then(|| hosts.clone());
-            return Ok(vec![("zk1".to_string(), hosts)]);
+            if let Some(host) = named.first() {
+                return Ok(vec![self.state_voter("1", host, quorum)]);
+            }
+            let name = "zk1".to_string();
+            let server = ImportedProcess { role: ZOOKEEPER, name: Some(name.clone()), group: None };
+            let place = self.cluster.zoo_cfg_start;
+            self.cluster.facts.state_unnamed(&name, server, place);
+            return Ok(vec![(name.clone(), name)]);
         }
         let mut voters = Vec::new();
         let mut endpoints = BTreeSet::new();
@@ -249,9 +251,11 @@ impl ClusterBuilder<'_> {
                 let note =
                     format!("skipping server.{}: it is an observer and does not vote", server.id);
                 self.note(server.place, &note);
+                let reason = "it is an observer and does not vote";
+                self.cluster.facts.state_unmodelled(ZOOKEEPER, (&host, server.place), reason);
                 continue;
             }
-            voters.push((format!("zk{}", server.id), host));
+            voters.push(self.state_voter(&server.id, &host, server.place));
         }
         let non_voters: Vec<&str> = named
             .iter()

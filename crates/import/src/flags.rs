@@ -60,3 +60,8 @@ pub const HOSTS: FileFlag = FileFlag::repeatable(
     "--hosts",
     "Hosts file, or a topology table (`host /site/rack`; repeatable)",
 );
+/// Shared by all importers.
+pub const INVENTORY: FileFlag = FileFlag::repeatable(
+    "--inventory",
+    "Servers, racks and nodes that the other files omit, as in hadr-inventory.toml (repeatable)",
+);

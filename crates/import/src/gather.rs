@@ -46,8 +46,9 @@ pub(crate) fn gather(draft: &mut Draft<'_>) -> Result<Gathered, Diagnostic> {
     export.node_managers.extend_from_slice(&draft.inputs.containers.node_managers);
     export.hive_servers.hosts.extend_from_slice(&draft.inputs.containers.hive_servers);
     draft.cluster.unassessed.append(&mut export.unassessed);
-    draft.cluster.guesses.minimums.extend(export.minimums.drain(..));
-    draft.cluster.guesses.installed.append(&mut export.installed);
+    draft.cluster.manager = export.manager;
+    draft.cluster.facts.minimums.append(&mut export.minimums);
+    draft.cluster.facts.installed.append(&mut export.installed);
     draft.settings.push(("manager", export.others.lines()));
     let mut environment = Environment::default();
     for file in draft.read_files(&ENV_FILE)? {

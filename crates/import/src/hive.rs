@@ -11,6 +11,7 @@ use super::cluster::{Cluster, ClusterBuilder, ImportedProcess, list};
 use super::display::name_list;
 use super::host_and_port;
 use super::hosts::HostTable;
+use super::inventory::gaps;
 use super::resources::{ResolvedProperty, Resources};
 use super::secrets::sanitize_jdbc_url;
 
@@ -26,7 +27,8 @@ const CONNECTION_URL: &str = "javax.jdo.option.ConnectionURL";
 
 /// Backend servers known from other files. Any other address that clients use is a load balancer.
 pub(super) struct Backends<'a> {
-    pub(super) hosts: &'a [String],
+    /// `None` if no load balancer or virtual IP is known.
+    pub(super) hosts: Option<&'a [(String, SourcePos)]>,
     /// Ports used only by the load balancer, which may share a host with a backend.
     pub(super) binds: Vec<String>,
 }
@@ -34,7 +36,7 @@ pub(super) struct Backends<'a> {
 impl Backends<'_> {
     fn is_server(&self, host: &String, address: &str) -> bool {
         let is_bound = self.binds.iter().any(|port| Some(&**port) == host_and_port(address).1);
-        self.hosts.is_empty() || self.hosts.contains(host) && !is_bound
+        self.hosts.is_none_or(|hosts| hosts.iter().any(|(own, _)| own == host) && !is_bound)
     }
 }
 
@@ -56,12 +58,13 @@ pub(super) fn add(
     };
     let is_discovered = |mode: String| mode.eq_ignore_ascii_case("zookeeper");
     let mut uris = list(&uris);
-    let is_assumed = DISCOVERY.iter().filter_map(|key| builder.keys.take(key)).any(is_discovered);
-    if is_assumed {
-        let note = "Metastore discovery through ZooKeeper is not modelled; assuming two Metastores \
-                    on separate hosts, both known to clients";
-        builder.cluster.note_unmodelled(builder.place(key), note);
-        uris = vec!["metastore1".to_string(), "metastore2".to_string()];
+    if DISCOVERY.iter().filter_map(|key| builder.keys.take(key)).any(is_discovered) {
+        let note = "Metastore discovery through ZooKeeper is not modelled; assuming that clients \
+                    know every Metastore";
+        let place = builder.place(key);
+        builder.cluster.note_unmodelled(place, note);
+        builder.cluster.facts.lack(METASTORE, &gaps::DISCOVERED_METASTORES, place);
+        uris.clear(); // These are the ZooKeeper servers.
     }
     let mut seen = std::collections::BTreeSet::new();
     for uri in uris.iter().filter(|uri| seen.insert(uri.to_lowercase())) {
@@ -69,10 +72,10 @@ pub(super) fn add(
         let host = builder.host_of(address, key)?;
         let is_server = backends.is_server(&host, address);
         let role = if is_server { METASTORE } else { METASTORE_PROXY };
-        let add = if is_assumed { Cluster::assume } else { Cluster::run };
-        add(&mut builder.cluster, &host, ImportedProcess::new(role));
+        let place = builder.place(key);
+        builder.cluster.facts.state(&host, ImportedProcess::new(role), place);
     }
-    if !backends.hosts.is_empty() && builder.cluster.count(METASTORE_PROXY) == 0 {
+    if backends.hosts.is_some() && builder.cluster.count(METASTORE_PROXY) == 0 {
         let note = "clients connect directly to the Metastores; skipping the load balancer";
         builder.note(builder.place(key), note);
     }
@@ -168,7 +171,8 @@ impl ClusterBuilder<'_> {
                 self.first_place(),
                 "the database is embedded Derby, which only one process can open at a time",
             );
-            self.run("database", ImportedProcess::new(DATABASE));
+            let place = self.first_place();
+            self.cluster.facts.lack(DATABASE, &gaps::EMBEDDED_DATABASE, place);
             self.cluster.derby = true;
             return Ok(());
         }
@@ -179,8 +183,8 @@ impl ClusterBuilder<'_> {
                 false => format!("{} names no server", shortened(&url)),
             };
             let place = if url.is_empty() { self.first_place() } else { place };
-            self.note(place, &format!("{what}; assuming one database on a separate host"));
-            self.cluster.assume("database", ImportedProcess::new(DATABASE));
+            self.note(place, &what);
+            self.cluster.facts.lack(DATABASE, &gaps::DATABASE, place);
             return Ok(());
         };
         let is_mysql = product.starts_with("mysql") || product.starts_with("mariadb");
@@ -197,12 +201,10 @@ impl ClusterBuilder<'_> {
         for server in servers {
             let host = self.host_of(host_and_port(&server).0, CONNECTION_URL)?;
             let is_server = backends.is_server(&host, &server);
-            self.run(
-                &host,
-                ImportedProcess::new(if is_server { DATABASE } else { DATABASE_PROXY }),
-            );
+            let role = if is_server { DATABASE } else { DATABASE_PROXY };
+            self.cluster.facts.state(&host, ImportedProcess::new(role), place);
             if is_server {
-                self.cluster.put_first(DATABASE, primary.get_or_insert(host));
+                self.cluster.facts.put_first(DATABASE, primary.get_or_insert(host));
             }
         }
         Ok(())

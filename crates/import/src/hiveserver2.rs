@@ -4,11 +4,12 @@ use hadr_core::engine::config::Key;
 use hadr_hms::service_keys::DISCOVERY;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
-use crate::cluster::{Cluster, ImportedProcess, PLACEHOLDER_COUNT, ZOOKEEPER, list};
+use crate::cluster::{Cluster, ImportedProcess, ZOOKEEPER, list};
 use crate::hive::METASTORE;
 use crate::host_and_port;
 use crate::host_files::is_loopback;
 use crate::hosts::HostTable;
+use crate::inventory::gaps;
 use crate::resources::Resources;
 
 pub(crate) const SERVER: &str = "hiveserver2";
@@ -35,7 +36,7 @@ pub(crate) fn is_unused(key: &dyn Key, cluster: &Cluster) -> bool {
 pub(crate) fn add(
     cluster: &mut Cluster,
     keys: &mut Resources,
-    (backends, exported): (Vec<String>, &Exported),
+    (backends, exported): (Vec<(String, SourcePos)>, &Exported),
     table: &HostTable,
 ) -> Result<(), SpannedError> {
     let has_discovery =
@@ -47,38 +48,41 @@ pub(crate) fn add(
         "hive.server2.active.passive.ha.enable",
     ];
     let place = signs.into_iter().find_map(|key| keys.place(key));
-    let has_metastore = cluster.count(METASTORE) != 0;
+    let has_metastore = cluster.facts.expects(METASTORE);
     let is_listed = !backends.is_empty() || !exported.hosts.is_empty();
     if !(is_listed || has_discovery || place.is_some() && has_metastore) {
         return Ok(());
     }
     let (place, mut hosts) = (place.unwrap_or_default(), backends);
-    let mut assumed = 0..0;
     if !is_listed {
         // A wildcard address or a variable does not identify the host.
         let bound = keys.take(BIND_HOST).filter(|host| !is_loopback(host) && host != "0.0.0.0");
-        hosts.extend(bound.and_then(|host| table.host(&host, place).ok()));
-        let count = if has_discovery { 2 } else { 1 };
-        assumed = hosts.len()..count;
-        cluster.note(place, &format!("no file lists the HiveServer2 instances; assuming {count}"));
+        let at = keys.place(BIND_HOST).unwrap_or(place);
+        hosts.extend(bound.and_then(|host| Some((table.host(&host, at).ok()?, at))));
+        let gap = if has_discovery { &gaps::DISCOVERED_HIVE_SERVERS } else { &gaps::HIVE_SERVER };
+        cluster.facts.lack(SERVER, gap, place);
     } else if hosts.is_empty() {
         keys.take(BIND_HOST);
         hosts = table.hosts(exported.hosts.iter().map(|(host, at)| (host.as_str(), *at)))?;
         if let Some((host, at)) = &exported.balancer {
-            cluster.note(*at, "assuming one load balancer with health checks at this address");
-            let host = table.host(host, *at).unwrap_or_else(|_| "haproxy".to_string());
-            cluster.assume(&host, ImportedProcess::new(PROXY));
+            match table.host(host, *at) {
+                Ok(host) => {
+                    cluster
+                        .note(*at, "assuming one load balancer with health checks at this address");
+                    cluster.facts.state(&host, ImportedProcess::new(PROXY), *at);
+                    cluster.facts.doubt(PROXY, (&host, *at), "the export gives only an address");
+                }
+                Err(_) => cluster.facts.lack(PROXY, &gaps::LOAD_BALANCER, *at),
+            }
         }
     } else {
-        cluster.assume("haproxy", ImportedProcess::new(PROXY));
+        cluster.facts.lack(PROXY, &gaps::LOAD_BALANCER, hosts[0].1);
     }
-    hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(SERVER)));
-    for index in assumed {
-        cluster.assume(&format!("{SERVER}-{}", index + 1), ImportedProcess::new(SERVER));
+    for (host, at) in &hosts {
+        cluster.facts.state(host, ImportedProcess::new(SERVER), *at);
     }
     if !has_metastore {
-        cluster.note(place, "HiveServer2 is simulated with one Metastore on a separate host");
-        cluster.assume(METASTORE, ImportedProcess::new(METASTORE));
+        cluster.facts.lack(METASTORE, &gaps::SUPPORTING_METASTORE, place);
     }
     cluster.workload_roles.insert(SERVER);
     if has_discovery { add_zookeeper(cluster, keys, table) } else { Ok(()) }
@@ -91,18 +95,18 @@ fn add_zookeeper(
 ) -> Result<(), SpannedError> {
     let place = keys.place(QUORUM).or(keys.place(DISCOVERY.name)).unwrap_or_default();
     let quorum = keys.take(QUORUM).filter(|quorum| !quorum.contains("${")).unwrap_or_default();
+    let addresses = list(quorum.split('/').next().unwrap_or_default());
+    let hosts = table.hosts(addresses.iter().map(|address| (host_and_port(address).0, place)));
     if cluster.count(ZOOKEEPER) != 0 {
         cluster.note(place, "assuming HiveServer2 uses the whole ensemble of the other files");
+        for (host, _) in hosts.unwrap_or_default() {
+            cluster.facts.refer(ZOOKEEPER, &host, place);
+        }
         return Ok(());
     }
-    let addresses = list(quorum.split('/').next().unwrap_or_default());
-    let hosts = table.hosts(addresses.iter().map(|address| (host_and_port(address).0, place)))?;
-    if hosts.is_empty() {
-        cluster.note(place, &format!("{QUORUM} lists no server; assuming {PLACEHOLDER_COUNT}"));
-        for number in 1..=PLACEHOLDER_COUNT {
-            cluster.assume(&format!("{ZOOKEEPER}{number}"), ImportedProcess::new(ZOOKEEPER));
-        }
+    for (host, _) in hosts? {
+        cluster.facts.state(&host, ImportedProcess::new(ZOOKEEPER), place);
     }
-    hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(ZOOKEEPER)));
+    cluster.facts.lack(ZOOKEEPER, &gaps::ENSEMBLE, place);
     Ok(())
 }

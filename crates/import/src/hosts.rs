@@ -106,21 +106,31 @@ impl HostTable {
         Ok(host)
     }
 
-    /// The distinct canonical names, in order of first appearance.
+    /// The distinct canonical names, in order of first appearance and with its position.
     pub(super) fn hosts<'a>(
         &self,
         written: impl IntoIterator<Item = (&'a str, SourcePos)>,
-    ) -> Result<Vec<String>, SpannedError> {
+    ) -> Result<Vec<(String, SourcePos)>, SpannedError> {
         let (mut hosts, mut known) = (Vec::new(), BTreeSet::new());
         for (name, place) in written {
             let host = self.host(name, place)?;
-            hosts.extend(known.insert(host.clone()).then_some(host));
+            hosts.extend(known.insert(host.clone()).then_some((host, place)));
             if NAMES_MAX < hosts.len() {
                 return Err(SpannedError::at(place, "too many hosts for one role")
                     .hint(format!("at most {NAMES_MAX} can be imported")));
             }
         }
         Ok(hosts)
+    }
+
+    /// Takes the racks that the daemons' own settings give, unless a table has given any.
+    pub(super) fn adopt_racks(&mut self, racks: &[(&str, &str)], place: SourcePos) {
+        if self.locations.is_empty() {
+            let located =
+                racks.iter().filter_map(|(host, rack)| Some((host, site_and_rack(rack)?)));
+            self.locations.extend(located.map(|(host, location)| (host.to_string(), location)));
+            self.start = place;
+        }
     }
 
     /// The host's site and rack.

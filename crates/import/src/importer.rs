@@ -5,10 +5,11 @@ use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
 
 use crate::cluster::{Cluster, ImportedProcess};
-use crate::flags::HOSTS;
+use crate::flags::{HOSTS, INVENTORY};
 use crate::host_files::{HostRow, read_rows};
 use crate::hosts::HostTable;
 use crate::inputs::{FileFlag, Inputs};
+use crate::inventory::{Correction, Location};
 use crate::options::{Line, lines};
 use crate::resources::Resources;
 use crate::{templates, text};
@@ -57,6 +58,8 @@ pub struct Draft<'a> {
     pub(crate) cluster: Cluster,
     /// Empty until [`Draft::read_hosts`] is called.
     pub(crate) table: HostTable,
+    /// Likewise.
+    pub(crate) correction: Correction,
     has_read_hosts: bool,
     /// Racks from an export, which the hosts files may override.
     pub(crate) racks: Vec<HostRow>,
@@ -84,6 +87,7 @@ impl<'a> Draft<'a> {
             notes: Vec::new(),
             cluster: Cluster::default(),
             table: HostTable::default(),
+            correction: Correction::default(),
             has_read_hosts: false,
             racks: Vec::new(),
             rootless_files: Vec::new(),
@@ -113,7 +117,7 @@ impl<'a> Draft<'a> {
     ) -> Result<(), Diagnostic> {
         self.read_hosts()?;
         let host = self.table.host(host, at).map_err(|error| self.diagnostic(error))?;
-        self.cluster.run(&host, ImportedProcess::new(role));
+        self.cluster.facts.state(&host, ImportedProcess::new(role), at);
         Ok(())
     }
 
@@ -162,9 +166,26 @@ impl<'a> Draft<'a> {
                 templates::reject_lines(source, &text).and_then(|()| read_rows(source, &text));
             rows.extend(read.map_err(|error| self.diagnostic(error))?);
         }
+        for SourceFile { source, text } in self.read_files(&INVENTORY)? {
+            let read = self.correction.read(source, &text, self.vocabulary);
+            read.map_err(|error| self.diagnostic(error))?;
+        }
+        rows.append(&mut self.correction.racks);
         self.table = HostTable::new(&rows).map_err(|error| self.diagnostic(error))?;
         self.inputs.containers.aliases.iter().for_each(|names| self.table.link(names));
         Ok(())
+    }
+
+    /// The file and line that the user would open for a position in any imported file.
+    pub(crate) fn locate(&self, place: SourcePos) -> Location {
+        // An importer of another crate may add a process without reading a file.
+        if self.sources.len() <= place.source {
+            return Location { file: "import".to_string(), line: 1 };
+        }
+        let (line, _) = self.sources.line_and_column(place);
+        let (file, line) =
+            self.inputs.containers.origins.locate(self.sources.name(place.source), line);
+        Location { file, line }
     }
 
     /// The distinct paths of the files read so far.

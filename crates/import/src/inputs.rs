@@ -1,7 +1,8 @@
 //! The input of an import: files, identified by their command-line flags, and common options.
 
+use crate::copies::{FileCopy, Usage};
 use crate::coverage::UnassessedService;
-use crate::flags::HOSTS;
+use crate::flags::{HOSTS, INVENTORY};
 
 /// A kind of configuration file, and its flag in `hadr import` and `hadr check`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,13 +60,28 @@ impl Inputs {
 
     /// The (flag, path) pairs of the configuration files, in the order in which they were added.
     pub fn files(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        self.flags().filter(|(flag, _)| *flag != HOSTS.name)
+        self.flags().filter(|(flag, _)| ![HOSTS.name, INVENTORY.name].contains(flag))
     }
 
-    /// The pairs of [`Inputs::files`], and those of the hosts files.
+    /// The pairs of [`Inputs::files`], and those of the hosts and inventory files.
     pub fn flags(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let files = self.files.iter().map(|(flag, path)| (*flag, path.as_str()));
         files.chain(self.hosts.as_deref().map(|path| (HOSTS.name, path)))
+    }
+
+    /// The same input, as a host with this copy of a file would have it.
+    pub(crate) fn use_copy(&mut self, FileCopy { flag, path, usage, .. }: &FileCopy) {
+        let copy = (flag.name, path.clone());
+        self.files.retain(|file| *file != copy);
+        match usage {
+            Usage::Instead(used) => {
+                let replaced =
+                    self.files.iter_mut().filter(|it| it.0 == flag.name && it.1 == *used);
+                replaced.for_each(|file| file.1.clone_from(path));
+            }
+            Usage::First => self.files.insert(0, copy),
+            Usage::Last => self.files.push(copy),
+        }
     }
 
     pub(crate) fn without_files(&self) -> Inputs {

@@ -2,8 +2,15 @@
 
 use crate::PathImport;
 pub use crate::containers::{NEXT_FILE, Operation, Spelling, spell};
+pub use crate::copies::{CheckedCopy, copies, prefer_copy};
 pub use crate::coverage::{
-    AssumedServers, Coverage, MINIMUM_COUNT, NO_SEEDS, OPENSEARCH, UnassessedService, ZEN_DISCOVERY,
+    ASSUMED_SERVER, AssumedServers, Coverage, MINIMUM_COUNT, Manager, NO_SEEDS, OPENSEARCH,
+    STAND_IN, UnassessedService, ZEN_DISCOVERY,
+};
+pub use crate::discover::BROKEN_LINK;
+pub use crate::flags::INVENTORY;
+pub use crate::inventory::{
+    Basis, Contradiction, Fact, Fate, Guess, Inventory, Location, SimulatedServer, StandIn,
 };
 pub use crate::kubernetes::LIVENESS_TIMEOUT;
 pub use crate::pasting::{Paste, import_pasted};

@@ -32,6 +32,9 @@ pub(super) struct Keepalived {
     pub(super) unchecked: Vec<SourcePos>,
     /// Assumptions to report.
     pub(super) notes: Vec<(SourcePos, &'static str)>,
+    /// Whether a name, a script or a port shows which daemon the file serves.
+    pub(super) mentions_haproxy: bool,
+    pub(super) mentions_metastore: bool,
 }
 
 /// Modelled keywords that take a value. A check overrides its real server, which overrides the
@@ -62,7 +65,12 @@ const IGNORED: [&str; 14] = [
 const SECRETS: [&str; 4] = ["authentication", "auth_pass", "auth_hmac", "password"];
 
 pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, SpannedError> {
-    let mut found = Keepalived::default();
+    let lower = text.to_lowercase();
+    let mut found = Keepalived {
+        mentions_haproxy: lower.contains("haproxy"),
+        mentions_metastore: ["metastore", "hms", "9083"].iter().any(|word| lower.contains(word)),
+        ..Keepalived::default()
+    };
     let blocks = keepalived_syntax::read(source, text)?;
     let instance = blocks.iter().find(|block| block.key() == "vrrp_instance");
     let tracked = instance.map_or(Vec::new(), |block| keepalived_tracking::tracked(&blocks, block));

@@ -7,6 +7,7 @@ use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use crate::cluster::ImportedProcess;
 use crate::importer::{Draft, Importer, SourceFile};
 use crate::inputs::FileFlag;
+use crate::inventory::gaps;
 use crate::krb5_syntax::{Relation, is_krb5_conf, parse, seconds};
 use crate::options::{Line, parse_bool};
 use crate::security::{KDC, kerberos_setting};
@@ -42,7 +43,7 @@ fn build(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), SpannedError
         let error = SpannedError::at(start, "the file has no client section such as [libdefaults]");
         return Err(error.hint("pass the cluster's /etc/krb5.conf, or leave this file out"));
     }
-    if !draft.cluster.hosts.is_empty() && kerberos_setting(draft).is_none() {
+    if !draft.cluster.facts.is_empty() && kerberos_setting(draft).is_none() {
         draft.note(start, "no site file enables Kerberos, so this file is not used");
         return Ok(());
     }
@@ -106,19 +107,19 @@ fn add_kdcs(
                 error.hint("add `kdc = HOST` to it in [realms], or pass the included files")
             );
         }
-        draft.note(place, "the default realm lists no KDC; assuming that DNS names two");
-        for host in ["kdc1", "kdc2"] {
-            draft.cluster.assume(host, ImportedProcess::new(KDC));
-        }
+        draft.cluster.facts.lack(KDC, &gaps::KDCS, place);
         return Ok(None);
     }
     let primary = take(relations, realm, &["primary_kdc", "master_kdc", "admin_server"]);
     let primary = primary.first().map(|line| draft.table.name(host_of(&line.value)));
     let mut ordered = Vec::from_iter(&hosts);
-    ordered.sort_by_key(|host| Some(*host) != primary.as_ref());
-    ordered.into_iter().for_each(|host| draft.cluster.run(host, ImportedProcess::new(KDC)));
-    let numbers =
-        hosts.iter().filter_map(|host| draft.cluster.hosts_of(KDC).position(|one| one == host));
+    ordered.sort_by_key(|(host, _)| Some(host) != primary.as_ref());
+    for (host, at) in ordered {
+        draft.cluster.facts.state(host, ImportedProcess::new(KDC), *at);
+    }
+    let numbers = hosts
+        .iter()
+        .filter_map(|(host, _)| draft.cluster.hosts_of(KDC).position(|one| one == host));
     let names = Vec::from_iter(numbers.map(|index| format!("{KDC}{}", index + 1)));
     Ok(Some(Line::new(KDC, names.join(","), lines[0].place)))
 }

@@ -12,6 +12,7 @@ mod conf_page;
 mod consistency;
 mod containers;
 mod convert;
+mod copies;
 mod coverage;
 mod datanodes;
 mod directors;
@@ -36,6 +37,7 @@ mod impala_defaults;
 mod importer;
 mod inputs;
 pub mod internal;
+mod inventory;
 mod json;
 mod kafka;
 mod keepalived;
@@ -140,7 +142,6 @@ fn import_listing_files(
     let origins = &inputs.containers.origins;
     let mut result =
         run(&needed, inputs, reader, vocabulary).map_err(|error| origins.relocate_error(error))?;
-    origins.relocate_settings(&mut result.0);
     result.1 = origins.sources(&result.1);
     Ok(result)
 }
@@ -171,19 +172,29 @@ fn run(
         (importer.read)(&mut draft)?;
     }
     draft.read_hosts()?;
+    let mut inventory =
+        inventory::reconcile(&mut draft).map_err(|error| draft.diagnostic(error))?;
+    hbase::add_regions(&mut draft);
     security::prepare(&mut draft);
-    coverage::add_guesses(&mut draft.cluster, &inputs.containers.unseen);
-    coverage::add_uninstalled(&mut draft);
-    let paths = draft.paths();
-    let (unassessed, mut notes) = unassessed::collect(&draft);
+
+    let (unassessed, mut notes) = unassessed::collect(&draft, &inventory);
     notes.extend(draft.cluster.oversized_roles());
+    let assumed_placement = inputs.containers.assumed_placement(&inventory, &draft.cluster.facts);
+    inventory.guesses = inventory::guesses(&inventory, &draft, assumed_placement.is_some());
+    let (paths, markers) = (draft.paths(), inventory::markers(&inventory));
     let coverage = Coverage {
         unassessed,
-        assumed: coverage::assumed_servers(&draft.cluster),
-        invented_hosts: coverage::invented_hosts(&draft.cluster),
-        assumed_placement: inputs.containers.placement,
+        assumed: inventory::assumed_servers(&inventory, &draft.cluster.facts),
+        invented_hosts: inventory::invented_hosts(&draft.cluster.facts),
+        assumed_placement,
+        behind_vip: draft.cluster.behind_vip.clone(),
+        inventory,
+        manager: draft.cluster.manager,
     };
-    Ok((convert::convert(draft, notes)?, paths, coverage))
+    let mut imported = convert::convert(draft, notes)?;
+    inputs.containers.origins.relocate_settings(&mut imported);
+    imported.said.splice(..0, markers);
+    Ok((imported, paths, coverage))
 }
 
 /// Splits `host:port` or `[address]:port` into the host and the optional port.

@@ -14,6 +14,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 use quick_xml::Reader;
 use quick_xml::events::Event;
 
+use crate::copies::CheckedCopy;
 use crate::elasticsearch::NODE_FILE;
 use crate::flags::{
     CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HBASE_SITE, HDFS_RBF_SITE, HDFS_SITE, HIVE_SITE,
@@ -111,7 +112,14 @@ pub fn import_pasted(
     let (imported, used, coverage) =
         crate::import_listing_files(importers, &files.inputs, &files, vocabulary)?;
     let (targets, skipped) = (import.targets.clone(), import.skipped.clone());
-    Ok(PathImport { imported, used, targets, skipped, coverage, files })
+    let pasted = PathImport::new((imported, used, coverage), files, targets, skipped);
+    // The user pastes the fragments on every host.
+    let copies = import.copies.iter().map(|copy| {
+        let import = import_pasted(importers, &copy.import, fragments, vocabulary)?;
+        Ok(CheckedCopy { import, is_partial: copy.is_partial })
+    });
+    let copies = copies.collect::<Result<_, Diagnostic>>()?;
+    Ok(pasted.with_copies(copies, import.unread_copies.clone(), vocabulary))
 }
 
 impl Snapshot {

@@ -9,7 +9,9 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use super::cluster::{Cluster, ImportedProcess, ZOOKEEPER};
 use super::hive::DATABASE;
 use super::host_and_port;
+use super::host_files::is_loopback;
 use super::hosts::HostTable;
+use super::inventory::{LockStore, gaps};
 use super::options::{Line, parse_bool};
 
 /// Prefixes stripped from keys, in increasing order of precedence.
@@ -34,13 +36,57 @@ const MODE: &str = "synchronous_mode";
 const PRIORITY: &str = "tags.failover_priority";
 const TAGS: [&str; 3] = ["tags.nofailover", PRIORITY, "tags.nosync"];
 const ZOOKEEPER_HOSTS: &str = "zookeeper.hosts";
-/// Other stores for the leader lock. All are modelled as ZooKeeper.
-const OTHER_STORES: [&str; 4] = ["etcd", "etcd3", "consul", "kubernetes"];
-const PLACEHOLDER_COUNT: usize = 3;
+/// The sections of the other stores for the leader lock, and their products.
+const OTHER_STORES: [(&str, &str); 5] = [
+    ("etcd", "etcd"),
+    ("etcd3", "etcd"),
+    ("consul", "Consul"),
+    ("kubernetes", "Kubernetes"),
+    ("raft", "Raft"),
+];
+
+type Hosts = Vec<(String, SourcePos)>;
 
 /// The hosts of all members, in the order of the files.
-pub(super) fn members(lines: &mut [Line], table: &HostTable) -> Result<Vec<String>, SpannedError> {
+pub(super) fn members(lines: &mut [Line], table: &HostTable) -> Result<Hosts, SpannedError> {
     table.hosts(take_lines(lines, ADDRESS).map(|line| (host_and_port(&line.value).0, line.place)))
+}
+
+/// The hosts in a list of addresses or URLs.
+fn endpoints(line: &Line) -> impl Iterator<Item = (&str, SourcePos)> {
+    let listed = line.value.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+    let addresses = listed.unwrap_or(&line.value).split(',');
+    let addresses = addresses.map(|one| one.trim_matches([' ', '\'', '"']));
+    addresses.filter(|one| !one.is_empty()).map(|address| {
+        let address = address.split_once("://").map_or(address, |(_, rest)| rest);
+        let authority = address.rsplit('@').next().and_then(|it| it.split('/').next());
+        (host_and_port(authority.unwrap_or_default()).0, line.place)
+    })
+}
+
+/// The store that holds the leader lock, if the files configure one other than ZooKeeper.
+fn other_store(lines: &mut [Line], table: &HostTable) -> Option<LockStore> {
+    let (section, product, place) = lines.iter().find_map(|line| {
+        let section = line.key.split('.').next()?;
+        OTHER_STORES.iter().find(|it| it.0 == section).map(|it| (it.0, it.1, line.place))
+    })?;
+    let keys = ["host", "hosts", "url"].map(|key| format!("{section}.{key}"));
+    let own_hosts = lines.iter().filter(|line| line.key == ADDRESS);
+    let own_hosts = BTreeMap::from_iter(
+        own_hosts.map(|line| (line.place.source, host_and_port(&line.value).0.to_string())),
+    );
+    let mut hosts = Vec::new();
+    // Patroni calls a Consul agent on its own host, which need not be a server.
+    for line in lines.iter_mut().filter(|line| keys.contains(&line.key) && product == "etcd") {
+        line.used = true;
+        for (host, place) in endpoints(line) {
+            let own = own_hosts.get(&place.source).filter(|_| is_loopback(host));
+            hosts.push((own.map_or(host, String::as_str).to_string(), place));
+        }
+    }
+    // An address that cannot be read leaves the servers to be assumed.
+    let endpoints = table.hosts(hosts.iter().map(|(host, at)| (host.as_str(), *at)));
+    Some(LockStore { product, endpoints: endpoints.unwrap_or_default(), place })
 }
 
 /// Returns the lines with `key` and marks them as used.
@@ -51,7 +97,7 @@ fn take_lines<'a>(lines: &'a mut [Line], key: &'a str) -> impl Iterator<Item = &
     })
 }
 
-/// Adds a replica and ZooKeeper servers if needed. The members must already be in `cluster`.
+/// States the need for a replica and for the lock's store. The members must be in `cluster`.
 pub(super) fn add(
     cluster: &mut Cluster,
     lines: &mut [Line],
@@ -69,33 +115,27 @@ pub(super) fn add(
     let processes = processes(cluster, lines, table);
     scope_tags(cluster, lines, &processes);
     rename_standbys(cluster, lines, &processes);
-    if cluster.count(DATABASE) == 1 {
-        let note =
-            "found only one Patroni member; assuming a second (pass --patroni-yml for each member)";
-        cluster.note(first, note);
-        cluster.assume("database-replica", ImportedProcess::new(DATABASE));
-    }
-    if cluster.count(ZOOKEEPER) == 0 {
-        let hosts = table.hosts(take_lines(lines, ZOOKEEPER_HOSTS).flat_map(|line| {
-            let listed = line.value.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
-            let addresses = listed.unwrap_or(&line.value).split(',');
-            let addresses = addresses.map(|one| one.trim_matches([' ', '\'', '"']));
-            addresses.filter(|one| !one.is_empty()).map(|one| (host_and_port(one).0, line.place))
-        }))?;
-        hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(ZOOKEEPER)));
-    }
-    if cluster.count(ZOOKEEPER) == 0 {
-        let store = lines.iter().find(|line| {
-            OTHER_STORES.iter().any(|other| line.key.split('.').next() == Some(*other))
-        });
-        let (place, what) = store
-            .map_or((first, "no store is configured for the leader lock"), |line| {
-                (line.place, "the store for the leader lock is modelled as ZooKeeper")
-            });
-        cluster.note(place, &format!("{what}; assuming {PLACEHOLDER_COUNT} ZooKeeper servers"));
-        for nth in 1..=PLACEHOLDER_COUNT {
-            cluster.assume(&format!("{ZOOKEEPER}{nth}"), ImportedProcess::new(ZOOKEEPER));
+    cluster.facts.lack(DATABASE, &gaps::DATABASE_REPLICA, first);
+    let ensemble = table.hosts(take_lines(lines, ZOOKEEPER_HOSTS).flat_map(endpoints));
+    if cluster.count(ZOOKEEPER) != 0 {
+        for (host, place) in ensemble.iter().flatten() {
+            cluster.facts.refer(ZOOKEEPER, host, *place);
         }
+    } else {
+        for (host, place) in ensemble.as_ref().map_err(Clone::clone)? {
+            cluster.facts.state(host, ImportedProcess::new(ZOOKEEPER), *place);
+        }
+    }
+    if ensemble.is_ok_and(|hosts| hosts.is_empty()) {
+        let unknown = LockStore { product: "lock store", endpoints: Vec::new(), place: first };
+        let store = other_store(lines, table);
+        match &store {
+            Some(it) => {
+                cluster.note(it.place, "the store for the leader lock is modelled as ZooKeeper")
+            }
+            None => cluster.note(first, "no store is configured for the leader lock"),
+        }
+        cluster.facts.lock_store = Some(store.unwrap_or(unknown));
     }
     Ok(())
 }

@@ -47,8 +47,8 @@ pub(crate) fn collect(draft: &Draft<'_>) -> Vec<RawSetting> {
     }
     draft.overridden.iter().for_each(|(family, line)| add(family, line, false));
     draft.rootless_files.iter().for_each(|at| add("xml", &Line::new(MISSING_ROOT, "", *at), true));
-    for (role, at) in &draft.cluster.guesses.minimums {
-        let line = Line { only: Some(role.to_string()), ..Line::new(MINIMUM_COUNT, "", *at) };
+    for (role, at) in BTreeMap::from_iter(draft.cluster.facts.minimums.iter().copied()) {
+        let line = Line { only: Some(role.to_string()), ..Line::new(MINIMUM_COUNT, "", at) };
         add("import", &line, true);
     }
     all.sort_by_key(|(place, _)| *place);

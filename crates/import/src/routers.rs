@@ -12,8 +12,10 @@ use crate::cluster::{
 };
 use crate::host_and_port;
 use crate::hosts::HostTable;
+use crate::inventory::gaps;
 use crate::resources::{ResolvedProperty, Resources};
 
+const ROUTER: &str = "router";
 pub(crate) const PREFIX: &str = "dfs.federation.router.";
 const ADDRESS: &str = "dfs.federation.router.rpc-address";
 const MONITORED: &str = "dfs.federation.router.monitor.namenode";
@@ -126,8 +128,9 @@ impl Routers {
             let note = "these files have no NameNode addresses, so HA pairs are assumed; pass \
                         hdfs-site.xml too";
             cluster.note(self.place, note);
-            let hosts = Vec::from_iter(cluster.hosts_of(NAMENODE).cloned());
-            cluster.guesses.servers.extend(hosts.into_iter().map(|host| (NAMENODE, host)));
+            for host in Vec::from_iter(cluster.hosts_of(NAMENODE).cloned()) {
+                cluster.facts.doubt(NAMENODE, (&host, self.place), "no file has its address");
+            }
         }
         for (key, classes) in CLASSES {
             if let Some(set) = keys.scoped(&format!("{PREFIX}{key}"), &[])
@@ -142,15 +145,21 @@ impl Routers {
         if ROUTERS_MAX < hosts.len() {
             builder.note(self.place, &format!("importing only the first {ROUTERS_MAX} routers"));
         }
-        let add = if self.nameservice.is_some() { Cluster::run } else { Cluster::assume };
-        for host in hosts.iter().take(ROUTERS_MAX) {
-            add(&mut builder.cluster, host, ImportedProcess::new("router"));
+        for (index, (host, place)) in hosts.iter().enumerate() {
+            let facts = &mut builder.cluster.facts;
+            match index < ROUTERS_MAX {
+                true => facts.state(host, ImportedProcess::new(ROUTER), *place),
+                false => facts.state_unmodelled(ROUTER, (host, *place), gaps::SAMPLED),
+            }
         }
         self.add_state_store(&mut builder)?;
         Ok(builder.cluster)
     }
 
-    fn hosts(&self, builder: &mut ClusterBuilder<'_>) -> Result<Vec<String>, SpannedError> {
+    fn hosts(
+        &self,
+        builder: &mut ClusterBuilder<'_>,
+    ) -> Result<Vec<(String, SourcePos)>, SpannedError> {
         let own = builder.keys.take(ADDRESS);
         if let Some((name, addresses)) = &self.nameservice {
             builder.keys.take(&format!("dfs.ha.namenodes.{name}"));
@@ -163,26 +172,17 @@ impl Routers {
             }
             let host = |key: &String| {
                 let address = builder.keys.take(key).unwrap_or_default();
-                builder.host_of(&address, key)
+                Ok((builder.host_of(&address, key)?, builder.place(key)))
             };
             return addresses.iter().map(host).collect();
         }
-        let mut hosts = Vec::from_iter(builder.cluster.hosts_of(NAMENODE).cloned());
-        hosts.dedup();
-        let mut assumed = "one on each NameNode host";
         let is_host = |address: &String| {
             !address.contains("${") && !["", "0.0.0.0", "::"].contains(&host_and_port(address).0)
         };
-        if let Some(address) = own.filter(|it| is_host(it) && !self.has_placeholder_namenodes) {
-            let host = builder.host_of(&address, ADDRESS)?;
-            if !hosts.contains(&host) {
-                hosts.insert(0, host);
-                assumed = "the one in this file and one on each NameNode host";
-            }
-        }
-        let note = format!("no nameservice lists the routers; assuming {assumed}, for all clients");
-        builder.note(self.place, &note);
-        Ok(hosts)
+        builder.cluster.facts.lack(ROUTER, &gaps::ROUTERS, self.place);
+        let own = own.filter(|it| is_host(it) && !self.has_placeholder_namenodes);
+        let host = own.map(|address| builder.host_of(&address, ADDRESS)).transpose()?;
+        Ok(Vec::from_iter(host.map(|host| (host, builder.place(ADDRESS)))))
     }
 
     fn add_state_store(&self, builder: &mut ClusterBuilder<'_>) -> Result<(), SpannedError> {
@@ -192,15 +192,17 @@ impl Routers {
         let servers = list(servers.split('/').next().unwrap_or_default());
         let hosts = servers.iter().take(ROUTERS_MAX).map(|server| builder.host_of(server, key));
         let hosts: BTreeSet<String> = hosts.collect::<Result<_, _>>()?;
+        let place = builder.keys.place(key).unwrap_or(self.place);
         if 0 < builder.cluster.count(ZOOKEEPER) {
             if !builder.cluster.hosts_of(ZOOKEEPER).any(|host| hosts.contains(host)) {
                 builder.note(self.place, "assuming the routers use the same ZooKeeper as HDFS");
             }
-        } else if hosts.is_empty() {
-            builder.note(self.place, "assuming three ZooKeeper servers for the state store");
-            builder.add_placeholders(ZOOKEEPER, "unknown-zk");
+            hosts.iter().for_each(|host| builder.cluster.facts.refer(ZOOKEEPER, host, place));
         } else {
-            hosts.iter().for_each(|host| builder.run(host, ImportedProcess::new(ZOOKEEPER)));
+            for host in &hosts {
+                builder.cluster.facts.state(host, ImportedProcess::new(ZOOKEEPER), place);
+            }
+            builder.cluster.facts.lack(ZOOKEEPER, &gaps::ENSEMBLE, place);
         }
         Ok(())
     }

@@ -1,18 +1,18 @@
 //! Places the Hive, Impala and database processes and their load balancers.
 //!
-//! Required processes that no file names are added as placeholders, each with a note. Impala's
-//! flags follow `global-flags.cc` and `statestore.cc`.
+//! Impala's flags follow `global-flags.cc` and `statestore.cc`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use hadr_scenario::vocabulary::Vocabulary;
 
-use super::cluster::{Cluster, ImportedProcess};
+use super::cluster::{Cluster, ImportedProcess, sanitize_name};
 use super::haproxy::{BACKUP, HaproxyConfig, Section};
 use super::hive::{self, Backends, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
 use super::host_files::is_loopback;
 use super::hosts::HostTable;
+use super::inventory::gaps;
 use super::keepalived::Keepalived;
 use super::options::{Line, parse_bool};
 use super::resources::Resources;
@@ -43,8 +43,8 @@ const BALANCED: [(&[&str], &str, &str); 4] = [
     (DATABASE_PORTS, DATABASE, DATABASE_PROXY),
     (hiveserver2::PORTS, hiveserver2::SERVER, hiveserver2::PROXY),
 ];
-/// The number of impalads assumed when none is configured.
-const IMPALADS: usize = 3;
+
+type Hosts = Vec<(String, SourcePos)>;
 
 /// The parsed files other than Hadoop's and ZooKeeper's.
 #[derive(Default)]
@@ -71,6 +71,25 @@ impl Stack {
         matches!(files, (None, (None, None, None), (None, None), None))
     }
 
+    /// Whether the virtual IP of `keepalived.conf` moves between the hosts that run HAProxy.
+    fn has_vip_for_haproxy(&self) -> bool {
+        let Some(keepalived) = self.keepalived.as_ref().filter(|it| it.is_plain_vrrp()) else {
+            return false;
+        };
+        let may_serve_metastores =
+            keepalived.mentions_metastore || self.hive.is_some() && !keepalived.mentions_haproxy;
+        self.sections(METASTORE_PORTS).next().is_some()
+            || self.haproxy.as_ref().is_some_and(has_known_backends) && !may_serve_metastores
+    }
+
+    /// Drops a `keepalived.conf` that serves neither HAProxy nor Metastores, and returns whether it
+    /// did. `is_alone` means that there is no other file to say what it serves.
+    pub(super) fn leave_out_foreign_vip(&mut self, cluster: &mut Cluster, is_alone: bool) -> bool {
+        let has_use = is_alone || self.hive.is_some() || self.has_vip_for_haproxy();
+        let foreign = self.keepalived.take_if(|it| !has_use && !it.mentions_metastore);
+        foreign.inspect(|keepalived| keepalived.leave_out(cluster)).is_some()
+    }
+
     /// Adds all processes to `cluster`.
     pub(super) fn add(
         &mut self,
@@ -81,12 +100,15 @@ impl Stack {
         let thrift = self.select_section(METASTORE_PORTS, thrift, &mut cluster);
         let jdbc = self.select_section(DATABASE_PORTS, jdbc, &mut cluster);
         let mut metastores = self.backend_hosts(METASTORE_PORTS, table)?;
-        // If HAProxy balances the Metastores, the virtual IP belongs to the HAProxy hosts.
-        let keepalived = self.keepalived.as_ref().filter(|_| metastores.is_empty());
+        let has_vip_for_haproxy = self.has_vip_for_haproxy();
+        let keepalived =
+            self.keepalived.as_ref().filter(|_| metastores.is_empty() && !has_vip_for_haproxy);
+        let uri_count = self.hive.as_ref().map_or(0, hive::uri_count);
         if let Some(keepalived) = keepalived {
-            metastores =
-                keepalived.metastores(self.hive.as_ref().map_or(0, hive::uri_count), table)?;
+            metastores = keepalived.metastores(uri_count, table)?;
         }
+        let mut has_metastore_front = !metastores.is_empty()
+            || keepalived.is_some_and(|it| it.has_vip_on_metastores(uri_count));
         let mut databases = self.backend_hosts(DATABASE_PORTS, table)?;
         if let Some(lines) = &mut self.patroni {
             databases = patroni::members(lines, table)?;
@@ -94,37 +116,46 @@ impl Stack {
         }
         if let Some(hive) = &mut self.hive {
             let backends = [
-                &Backends { hosts: &metastores, binds: thrift },
-                &Backends { hosts: &databases, binds: jdbc },
+                &Backends { hosts: has_metastore_front.then_some(&metastores), binds: thrift },
+                &Backends { hosts: (!databases.is_empty()).then_some(&databases), binds: jdbc },
             ];
             cluster = hive::add(cluster, hive, (table, backends))?;
         }
         let jdbc_hosts = Vec::from_iter(cluster.hosts_of(DATABASE).cloned());
         if cluster.count(METASTORE) != 0 && cluster.count(METASTORE_PROXY) == 0 {
-            metastores.clear(); // Clients use only the Metastores already placed.
-        }
-        add_balanced(&mut cluster, &databases, (DATABASE, DATABASE_PROXY), self.hive.is_some());
-        let own = jdbc_hosts.first().filter(|host| databases.contains(host));
-        if let Some(primary) = own.or(databases.first()) {
-            cluster.put_first(DATABASE, primary);
-        }
-        add_balanced(&mut cluster, &metastores, (METASTORE, METASTORE_PROXY), self.hive.is_some());
-        match keepalived {
-            Some(keepalived) => keepalived.add(&mut cluster, table)?,
-            None if self.keepalived.is_some() => {
-                let note =
-                    "the HAProxy instances behind keepalived are modelled as one load balancer";
-                cluster.note(SourcePos::default(), note);
+            has_metastore_front = false;
+            for (host, place) in std::mem::take(&mut metastores) {
+                match cluster.runs(METASTORE, &host) {
+                    true => cluster.facts.refer(METASTORE, &host, place),
+                    false => {
+                        let reason = "clients call only the Metastores that they name";
+                        cluster.facts.state_unmodelled(METASTORE, (&host, place), reason);
+                    }
+                }
             }
-            None => {}
+        }
+        // Patroni lists the databases too, so only HAProxy's sections show a load balancer.
+        let lacks_proxy = self.hive.is_none() && self.sections(DATABASE_PORTS).next().is_some();
+        add_balanced(&mut cluster, &databases, DATABASE, lacks_proxy.then_some(DATABASE_PROXY));
+        let is_backend = |host: &&String| databases.iter().any(|(own, _)| own == *host);
+        let own = jdbc_hosts.first().filter(is_backend);
+        if let Some(primary) = own.or(databases.first().map(|(host, _)| host)) {
+            cluster.facts.put_first(DATABASE, primary);
+        }
+        let lacks_proxy = self.hive.is_none() && keepalived.is_none();
+        add_balanced(&mut cluster, &metastores, METASTORE, lacks_proxy.then_some(METASTORE_PROXY));
+        if let Some(keepalived) = keepalived {
+            let is_used = self.hive.is_none() || cluster.count(METASTORE_PROXY) != 0;
+            keepalived.add(&mut cluster, has_metastore_front && is_used, table)?;
         }
         let impalads = self.backend_hosts(IMPALAD_PORTS, table)?;
-        add_balanced(&mut cluster, &impalads, (IMPALAD, IMPALA_PROXY), false);
+        add_balanced(&mut cluster, &impalads, IMPALAD, Some(IMPALA_PROXY));
         if let Some(flags) = &mut self.flags {
             add_impala_daemons(&mut cluster, flags, table)?;
         }
-        if cluster.count(IMPALAD) != 0 && self.flags.is_none() {
-            add_impala_daemons(&mut cluster, &mut [], table)?;
+        if let Some((_, place)) = impalads.first().filter(|_| self.flags.is_none()) {
+            cluster.facts.lack(STATESTORED, &gaps::STATESTORED, *place);
+            cluster.facts.lack(CATALOGD, &gaps::CATALOGD, *place);
         }
         self.add_missing_dependencies(&mut cluster);
         if let Some(lines) = &mut self.patroni {
@@ -137,10 +168,15 @@ impl Stack {
             (backends, &self.hive_servers),
             table,
         )?;
+        if let Some(keepalived) = self.keepalived.as_ref().filter(|_| has_vip_for_haproxy) {
+            for (_, _, proxy) in BALANCED {
+                keepalived.add_proxies(proxy, &mut cluster, table)?;
+            }
+        }
         if let Some(lines) = &mut self.manager {
             add_manager(&mut cluster, lines);
         }
-        if !databases.is_empty() && cluster.count(DATABASE_PROXY) == 0 {
+        if !databases.is_empty() && !cluster.facts.expects(DATABASE_PROXY) {
             self.connect_directly(&jdbc_hosts, &mut cluster);
         }
         Ok(cluster)
@@ -172,6 +208,10 @@ impl Stack {
             let note =
                 format!("skipping `{}`: its servers differ from those of `{title}`", other.title);
             cluster.note(other.place, &note);
+            for server in other.servers.iter().filter(|server| !pool.contains(&server.host)) {
+                let (host, reason) = (sanitize_name(&server.host), "clients use another section");
+                cluster.facts.state_unmodelled("backend", (&host, server.place), reason);
+            }
         }
         sections.extend(own);
         first.binds.into_iter().filter(|port| !is_usual(port)).collect()
@@ -190,12 +230,14 @@ impl Stack {
         let named =
             (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| jdbc_hosts.contains(host));
         let named = Vec::from_iter(named.map(|(number, _)| format!("db{number}")));
-        if named.len() < cluster.count(DATABASE) {
+        // Patroni always has a second member, even if no file names it.
+        let least = if self.patroni.is_some() { gaps::DATABASE_REPLICA.count } else { 0 };
+        if named.len() < cluster.count(DATABASE).max(least) {
             let note = "this URL omits some databases; if one of those is promoted, clients cannot \
                         reach it";
             cluster.note(place, note);
             // Without Metastore servers, each client embeds its own.
-            let only = (cluster.count(METASTORE) != 0).then(|| METASTORE.to_string());
+            let only = cluster.facts.expects(METASTORE).then(|| METASTORE.to_string());
             self.derived.push(Line {
                 only,
                 ..Line::new("hadr.metastore.databases", named.join(","), place)
@@ -210,27 +252,22 @@ impl Stack {
     }
 
     /// The hosts behind these ports, backups last.
-    fn backend_hosts(
-        &self,
-        ports: &[&str],
-        table: &HostTable,
-    ) -> Result<Vec<String>, SpannedError> {
+    fn backend_hosts(&self, ports: &[&str], table: &HostTable) -> Result<Hosts, SpannedError> {
         let mut servers = Vec::from_iter(self.sections(ports).flat_map(|section| &section.servers));
         servers.sort_by_key(|server| server.is_backup);
         table.hosts(servers.iter().map(|server| (server.host.as_str(), server.place)))
     }
 
-    /// Adds any missing Metastore, database or semi-synchronous replica.
+    /// States the need for a Metastore, database or semi-synchronous replica.
     fn add_missing_dependencies(&self, cluster: &mut Cluster) {
         let settings = self.my_cnf.iter().flatten().chain(self.flags.iter().flatten());
         let place = settings.map(|line| line.place).min().unwrap_or_default();
-        let is_local = self.hive.is_some() && cluster.count(CATALOGD) == 0;
-        if cluster.count(METASTORE) == 0 && !is_local {
-            add_placeholder(cluster, METASTORE, "metastore", place);
+        let has_impala = cluster.facts.expects(CATALOGD);
+        if !cluster.facts.expects(METASTORE) && (has_impala || self.hive.is_none()) {
+            let gap = if has_impala { &gaps::METASTORE } else { &gaps::SUPPORTING_METASTORE };
+            cluster.facts.lack(METASTORE, gap, place);
         }
-        if cluster.count(DATABASE) == 0 {
-            add_placeholder(cluster, DATABASE, "database", place);
-        }
+        cluster.facts.lack(DATABASE, &gaps::DATABASE, place);
         let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
         if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
             cluster.note_unmodelled(
@@ -252,12 +289,7 @@ impl Stack {
                         asynchronous)";
             cluster.note(line.place, note);
         }
-        if cluster.count(DATABASE) == 1 {
-            let note =
-                "semi-synchronous replication needs a replica; assuming one on a separate host";
-            cluster.note(line.place, note);
-            cluster.assume("database-replica", ImportedProcess::new(DATABASE));
-        }
+        cluster.facts.lack(DATABASE, &gaps::DATABASE_REPLICA, line.place);
     }
 
     /// Returns the load balancer settings and notes skipped sections. Settings that differ between
@@ -334,7 +366,9 @@ fn backups(
 ) -> Result<Option<Line>, SpannedError> {
     let backups = || section.servers.iter().filter(|server| server.is_backup);
     let hosts = table.hosts(backups().map(|server| (server.host.as_str(), server.place)))?;
-    let names = (1..).zip(cluster.hosts_of(role)).filter(|(_, host)| hosts.contains(host));
+    let names = (1..)
+        .zip(cluster.hosts_of(role))
+        .filter(|(_, host)| hosts.iter().any(|(own, _)| own == *host));
     let names: Vec<String> = names.map(|(number, _)| format!("{short}{number}")).collect();
     Ok(backups().next().map(|first| Line::new(BACKUP, names.join(","), first.place)))
 }
@@ -351,28 +385,21 @@ fn has_backend_on(section: &Section, ports: &[&str]) -> bool {
     section.servers.iter().any(|server| ports.contains(&server.port.as_str()))
 }
 
-/// Adds an assumed process on its own host.
-fn add_placeholder(cluster: &mut Cluster, role: &'static str, host: &str, place: SourcePos) {
-    cluster.note(place, &format!("no {role} is configured; assuming one on a separate host"));
-    cluster.assume(host, ImportedProcess::new(role));
-}
-
-/// Adds the backends, and their load balancer unless the client configuration already determines
-/// it.
+/// Adds the backends. `proxy` is their load balancer, if no client configuration places it.
 fn add_balanced(
     cluster: &mut Cluster,
-    hosts: &[String],
-    (role, proxy): (&'static str, &'static str),
-    clients_are_known: bool,
+    hosts: &[(String, SourcePos)],
+    role: &'static str,
+    proxy: Option<&'static str>,
 ) {
-    for host in hosts {
-        let processes = cluster.hosts.iter().find(|(name, _)| name == host);
-        if !processes.is_some_and(|(_, processes)| processes.iter().any(|run| run.role == role)) {
-            cluster.run(host, ImportedProcess::new(role));
+    for (host, place) in hosts {
+        match cluster.runs(role, host) {
+            true => cluster.facts.refer(role, host, *place),
+            false => cluster.facts.state(host, ImportedProcess::new(role), *place),
         }
     }
-    if !hosts.is_empty() && !clients_are_known {
-        cluster.assume("haproxy", ImportedProcess::new(proxy));
+    if let Some((proxy, (_, place))) = proxy.zip(hosts.first()) {
+        cluster.facts.lack(proxy, &gaps::LOAD_BALANCER, *place);
     }
 }
 
@@ -396,11 +423,8 @@ fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
             cluster.note(line.place, &format!("assuming {FILTERS} matches this cluster"));
         }
     }
-    cluster.run("orchestrator", ImportedProcess::new(MANAGER));
-    if cluster.count(DATABASE) == 1 {
-        cluster.note(first, "no replica is configured; assuming one on a separate host");
-        cluster.assume("database-replica", ImportedProcess::new(DATABASE));
-    }
+    cluster.facts.state_unnamed("orchestrator", ImportedProcess::new(MANAGER), first);
+    cluster.facts.lack(DATABASE, &gaps::DATABASE_REPLICA, first);
 }
 
 fn add_impala_daemons(
@@ -440,21 +464,21 @@ fn add_impala_daemons(
                 first,
                 &format!("importing only one {role}: a second needs --enable_{role}_ha"),
             );
-            hosts.truncate(count);
+            for (host, place) in hosts.split_off(count) {
+                cluster.facts.state_unmodelled(role, (&host, place), "its HA flag is not set");
+            }
         }
-        for number in hosts.len()..count {
-            cluster.note(
-                first,
-                &format!("no host is configured for a {role}; assuming a separate host"),
-            );
-            hosts.push(format!("{role}{}", number + 1));
+        for (host, place) in &hosts {
+            cluster.facts.state(host, ImportedProcess::new(role), *place);
         }
-        hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(role)));
+        // The flags give their number.
+        for number in hosts.len() + 1..=count {
+            let note = format!("no host is configured for a {role}; assuming a separate host");
+            cluster.note(first, &note);
+            let label = format!("{role}{number}");
+            cluster.facts.state_unnamed(&label, ImportedProcess::new(role), first);
+        }
     }
-    if cluster.count(IMPALAD) == 0 {
-        cluster.note(first, &format!("no impalad is configured; assuming {IMPALADS}"));
-        (1..=IMPALADS)
-            .for_each(|n| cluster.assume(&format!("{IMPALAD}{n}"), ImportedProcess::new(IMPALAD)));
-    }
+    cluster.facts.lack(IMPALAD, &gaps::IMPALADS, first);
     Ok(())
 }

@@ -7,10 +7,12 @@ use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::syntax::source::FileReader;
 
 use crate::cluster::{NAMENODE, sanitize_name};
+use crate::containers::Container;
 use crate::coverage::UnassessedService;
 use crate::display::{file_name, one_line};
 use crate::host_files::is_loopback;
 use crate::importer::Draft;
+use crate::inventory::{Fact, Fate, Inventory, Location};
 use crate::{host_and_port, same_host, text, xml};
 
 const RANGER: &str = "Ranger";
@@ -109,7 +111,8 @@ pub(crate) fn name_of_type(kind: &str) -> String {
 
 pub(crate) fn service(name: &str, file: &str, line: Option<usize>) -> UnassessedService {
     let is_dependency = DEPENDENCIES.contains(&name) || name.starts_with(OTHER_HDFS);
-    UnassessedService { name: name.to_string(), is_dependency, file: one_line(file), line }
+    let (name, file) = (name.to_string(), one_line(file));
+    UnassessedService { name, is_dependency, is_container: false, file, line }
 }
 
 /// The services whose files are among `paths`.
@@ -156,7 +159,12 @@ fn in_setting(key: &str, value: &str) -> Vec<&'static str> {
 }
 
 /// The host or nameservice of an HDFS that holds a service's data, but that was not imported.
-fn other_hdfs<'a>(draft: &Draft<'_>, key: &str, value: &'a str) -> Option<&'a str> {
+fn other_hdfs<'a>(
+    draft: &Draft<'_>,
+    inventory: &Inventory,
+    key: &str,
+    value: &'a str,
+) -> Option<&'a str> {
     let authority = |uri: &'a str| uri.trim().strip_prefix("hdfs://")?.split('/').next();
     let name = host_and_port(authority(value).filter(|_| STORAGE_KEYS[1..].contains(&key))?).0;
     let cluster = &draft.cluster;
@@ -167,20 +175,23 @@ fn other_hdfs<'a>(draft: &Draft<'_>, key: &str, value: &'a str) -> Option<&'a st
         || [NAMENODE, "router"]
             .iter()
             .any(|it| cluster.hosts_of(it).any(|it| same_host(it, &host)))
-        || cluster.guesses.servers.iter().any(|(role, _)| *role == NAMENODE)
+        || inventory.servers.iter().any(|it| it.role == NAMENODE && it.basis.is_assumed())
         || defaults.any(|set| set.value.contains(&format!("//{name}")));
     (!is_known && !is_loopback(name) && cluster.count(NAMENODE) != 0).then_some(name)
 }
 
 /// Lists each service once. Returns them with their notes.
-pub(crate) fn collect(draft: &Draft<'_>) -> (Vec<UnassessedService>, Vec<String>) {
+pub(crate) fn collect(
+    draft: &Draft<'_>,
+    inventory: &Inventory,
+) -> (Vec<UnassessedService>, Vec<String>) {
     let properties = draft.properties.iter().flat_map(|keys| &keys.properties);
     let properties = properties.map(|(key, set)| (key, &set.value, set.place));
     let lines = draft.settings.iter().flat_map(|(_, lines)| lines);
     let mut signs = draft.cluster.unassessed.clone();
     for (key, value, place) in properties.chain(lines.map(|it| (&it.key, &it.value, it.place))) {
         signs.extend(in_setting(key, value).into_iter().map(|name| (place, name.to_string())));
-        let other = other_hdfs(draft, key, value);
+        let other = other_hdfs(draft, inventory, key, value);
         signs.extend(other.map(|name| (place, format!("{OTHER_HDFS} {}", shortened(name)))));
     }
     signs.sort();
@@ -191,14 +202,21 @@ pub(crate) fn collect(draft: &Draft<'_>) -> (Vec<UnassessedService>, Vec<String>
     for (place, name) in signs.iter().filter(|(_, name)| !has_kdc || name != KERBEROS) {
         if by_name.len() < SERVICES_MAX {
             by_name.entry(name).or_insert_with(|| {
-                let (line, _) = draft.sources.line_and_column(*place);
-                let path = draft.sources.name(place.source);
-                let (file, line) = draft.inputs.containers.origins.locate(path, line);
+                let Location { file, line } = draft.locate(*place);
                 service(name, &file, Some(line))
             });
         }
     }
-    for other in &draft.inputs.unassessed {
+    // A container with an image of its own is assessed if the settings name it as a host.
+    let is_assessed = |service: &&UnassessedService| {
+        let is_own = |fact: &&Fact| {
+            (&fact.at.file, Some(fact.at.line)) == (&service.file, service.line)
+                && fact.role == Container::UNKNOWN_ROLE
+        };
+        let mut replicas = inventory.other_facts.iter().filter(is_own).peekable();
+        replicas.peek().is_some() && replicas.all(|fact| fact.fate == Fate::Merged)
+    };
+    for other in draft.inputs.unassessed.iter().filter(|it| !it.is_container || !is_assessed(it)) {
         by_name.entry(&other.name).or_insert_with(|| other.clone());
     }
     let mut services = Vec::from_iter(by_name.into_values());

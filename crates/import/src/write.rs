@@ -10,12 +10,13 @@ use hadr_scenario::aliases::standard_name;
 use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_scenario::vocabulary::{Section, Vocabulary};
 
-use super::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
+use super::cluster::{Cluster, NAMENODE, ZOOKEEPER, sanitize_name};
 use super::datanodes::DATANODE;
 use super::display::one_line;
 use super::hive::DATABASE;
 use super::hosts::HostTable;
 use super::inputs::Inputs;
+use super::inventory::Server;
 use super::options::Line;
 use super::stack::{CATALOGD, IMPALAD};
 use super::yarn::{NODE_MANAGER, RESOURCE_MANAGER};
@@ -193,7 +194,7 @@ impl ScenarioWriter<'_> {
 
     fn sites(&self, out: &mut String) {
         let mut sites: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-        let hosts = self.cluster.hosts.iter();
+        let hosts = self.cluster.facts.hosts().iter();
         for (site, rack) in hosts.filter_map(|(host, _)| self.table.place(host)) {
             sites.entry(sanitize_name(site)).or_default().insert(rack_name(site, rack));
         }
@@ -205,13 +206,18 @@ impl ScenarioWriter<'_> {
     }
 
     fn hosts(&self, out: &mut String) {
-        for (host, runs) in &self.cluster.hosts {
+        for (host, runs) in self.cluster.facts.hosts() {
             let _ = writeln!(out, "\n[[topology.host]]\nname = {}", quoted(host));
             if let Some((site, rack)) = self.table.place(host) {
                 let _ = writeln!(out, "rack = {}", quoted(&rack_name(site, rack)));
             }
             let runs: Vec<String> = runs.iter().map(entry).collect();
             let _ = writeln!(out, "runs = [\n    {},\n]", runs.join(",\n    "));
+        }
+        for (node, hosts) in self.cluster.facts.nodes().iter().filter(|(_, all)| 1 < all.len()) {
+            let hosts = Vec::from_iter(hosts.iter().map(|host| quoted(&format!("host:{host}"))));
+            let (node, hosts) = (quoted(node), hosts.join(", "));
+            let _ = writeln!(out, "\n[[topology.domain]]\nname = {node}\nholds = [{hosts}]");
         }
     }
 
@@ -241,25 +247,26 @@ impl ScenarioWriter<'_> {
     }
 
     fn has_family(&self, family: &str) -> bool {
-        let mut runs = self.cluster.hosts.iter().flat_map(|(_, runs)| runs);
+        let mut runs = self.cluster.facts.servers().map(|(_, server)| server);
         let built_by = |role| match self.cluster.is_postgres && role == DATABASE {
             true => POSTGRESQL,
             false => role,
         };
-        let role = |run: &ImportedProcess| self.vocabulary.role(built_by(run.role));
+        let role = |run: &Server| self.vocabulary.role(built_by(run.role));
         runs.any(|run| role(run).is_some_and(|role| role.family == family))
     }
 
     fn workload(&self, out: &mut String) {
         let groups = &self.cluster.groups;
-        let has =
-            |role| self.cluster.hosts.iter().flat_map(|(_, runs)| runs).any(|run| run.role == role);
+        let has = |role| self.cluster.count(role) != 0;
         let mut needed: Vec<(&str, Option<&String>)> =
             groups.iter().map(|group| (NAMENODE, group.as_ref())).collect();
         needed.extend(
             groups.iter().filter(|_| has(DATANODE)).map(|group| (DATANODE, group.as_ref())),
         );
-        if groups.is_empty() && has(ZOOKEEPER) && !has(RESOURCE_MANAGER) && !has("hbase-master") {
+        let mut servers = self.cluster.facts.servers();
+        let has_ensemble = servers.any(|(_, it)| it.role == ZOOKEEPER && !it.is_stand_in());
+        if groups.is_empty() && has_ensemble && !has(RESOURCE_MANAGER) && !has("hbase-master") {
             needed.push((ZOOKEEPER, None));
         }
         let others = [DATABASE, IMPALAD, CATALOGD].into_iter().filter(|role| has(role));
@@ -309,7 +316,7 @@ fn rack_name(site: &str, rack: &str) -> String {
     sanitize_name(&format!("{site}-{rack}"))
 }
 
-fn entry(run: &ImportedProcess) -> String {
+fn entry(run: &Server) -> String {
     let mut entry = format!("{{ role = {}", quoted(run.role));
     for (field, value) in [("name", &run.name), ("group", &run.group)] {
         if let Some(value) = value {

@@ -3,6 +3,7 @@
 //! Only the first document is read. Aliases are rejected and tags ignored. Kubernetes Secrets are
 //! left out, so that no reader can use or print their contents.
 
+use std::borrow::Cow;
 use std::str::Chars;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
@@ -105,6 +106,7 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
         }
         offset += line.len();
     }
+    let text = &*with_closers_moved(text);
     let mut cursor = Cursor { source, chars: text.chars(), index: 0, offset: 0 };
     let mut levels: Vec<Level> = Vec::new();
     let mut collections: Vec<Collection> = Vec::new(); // By level.
@@ -174,6 +176,35 @@ fn flatten(source: usize, text: &str, joins_lists: bool) -> Result<Vec<Line>, Sp
     Ok(found)
 }
 
+/// Accepts a closing bracket at the indentation of its key, as libyaml and SnakeYAML do and YAML
+/// 1.2 does not. It moves to the end of the last value, so that no other line or offset changes.
+pub(crate) fn with_closers_moved(text: &str) -> Cow<'_, str> {
+    /// Each repair parses the text again.
+    const PARSED_BYTES_MAX: usize = 32 << 20;
+    let mut text = Cow::Borrowed(text);
+    let has_closer = text.lines().any(|line| line.trim_start().starts_with([']', '}']));
+    for _ in (0..PARSED_BYTES_MAX / text.len().max(1)).take_while(|_| has_closer) {
+        let Some(error) = Parser::new_from_str(&text).find_map(Result::err) else { break };
+        let Some(repaired) = move_closer(&text, error.marker().line()) else { break };
+        text = Cow::Owned(repaired);
+    }
+    text
+}
+
+/// `None` unless the line with this number starts with a closing bracket.
+fn move_closer(text: &str, number: usize) -> Option<String> {
+    let mut lines = Vec::from_iter(text.split_inclusive('\n').map(String::from));
+    let own = lines.get_mut(number.checked_sub(1)?)?;
+    let column = own.find(|c: char| c != ' ').filter(|at| own[*at..].starts_with([']', '}']))?;
+    let closer = own.remove(column);
+    let has_value = |line: &&mut String| !matches!(line.trim().chars().next(), None | Some('#'));
+    let previous = lines[..number - 1].iter_mut().rfind(has_value)?;
+    let after_quotes = previous.rfind(['"', '\'']).unwrap_or(0);
+    let comment = previous[after_quotes..].find(" #").map(|at| after_quotes + at);
+    previous.insert(comment.unwrap_or(previous.trim_end().len()), closer);
+    Some(lines.concat())
+}
+
 /// After a value in a mapping, expects the next key.
 fn end_value(levels: &mut [Level]) {
     if let Some(value @ Level::Value(_)) = levels.last_mut() {
@@ -197,6 +228,12 @@ mod tests {
         assert_eq!(flatten(yaml), ["a.b=1 @8", "a.c=x @24", "a.c=y @27", "d=two words @33"]);
         assert_eq!(flatten("{\"ä\": {\"b\": true}, \"c\": []}"), ["ä.b=true @13"]);
         assert_eq!(flatten("# nothing\n"), [""; 0]);
+    }
+
+    #[test]
+    fn accepts_a_closing_bracket_below_its_key() {
+        let yaml = "a:\n  b: [\n    x, # one\n    y # two\n\n  ]\n  c: {\n    d: 1\n  }\ne: 2\n";
+        assert_eq!(flatten(yaml), ["a.b=x @14", "a.b=y @27", "a.c.d=1 @54", "e=2 @63"]);
     }
 
     #[test]

@@ -2,14 +2,15 @@
 //!
 //! Follows `HAUtil` and `YarnConfiguration` in Hadoop 3.4.1.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 
-use crate::cluster::{Cluster, ImportedProcess, NAMENODE, PLACEHOLDER_COUNT, ZOOKEEPER, list};
+use crate::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, list};
 use crate::host_files::is_loopback;
 use crate::hosts::{HostTable, NAMES_MAX};
 use crate::importer::Draft;
+use crate::inventory::gaps;
 use crate::options::Line;
 use crate::resources::Resources;
 use crate::xml::Property;
@@ -118,18 +119,12 @@ impl Builder<'_> {
         self.keys.take(&key(name)).is_some_and(|text| text.eq_ignore_ascii_case(value))
     }
 
-    fn assume(&mut self, role: &'static str, prefix: &str) {
-        for number in 1..=PLACEHOLDER_COUNT {
-            self.cluster.assume(&format!("{prefix}{number}"), ImportedProcess::new(role));
-        }
-    }
-
     fn add_resource_managers(&mut self, is_ha: bool) -> Result<(), SpannedError> {
         let (ids, place) = self.take(&key("ha.rm-ids")).unwrap_or((String::new(), self.first));
         let mut ids = bounded_list(&ids, place)?;
         // Without HA the IDs have no effect, but the first is the best guess for the host.
         ids.resize(if is_ha { ids.len().max(2) } else { 1 }, String::new());
-        let processes = self.cluster.hosts.iter().flat_map(|(_, processes)| processes);
+        let processes = self.cluster.facts.servers().map(|(_, server)| server);
         let taken = BTreeSet::from_iter(processes.filter_map(|process| process.name.as_ref()));
         let is_name = |id: &String| {
             id.strip_prefix("rm").is_some_and(|rest| {
@@ -145,19 +140,17 @@ impl Builder<'_> {
                 .cloned()
                 .chain(plain.iter().map(|name| format!("{name}.{id}")));
             let found = Vec::from_iter(names.filter_map(|name| self.take(&name)));
-            let host = match found
-                .iter()
-                .find(|(text, _)| !text.starts_with("0.0.0.0") && !text.contains("${"))
-            {
-                Some((address, place)) => self.table.host(host_and_port(address).0, *place)?,
-                None => {
-                    self.cluster
-                        .note(place, "a ResourceManager has no host; assuming a separate one");
-                    format!("unknown-rm{number}")
-                }
-            };
+            let is_host =
+                |(text, _): &&(String, _)| !text.starts_with("0.0.0.0") && !text.contains("${");
             let name = keeps_ids.then_some(id);
-            self.cluster.run(&host, ImportedProcess { role: RESOURCE_MANAGER, name, group: None });
+            let manager = ImportedProcess { role: RESOURCE_MANAGER, name, group: None };
+            if let Some((address, place)) = found.iter().find(is_host) {
+                let host = self.table.host(host_and_port(address).0, *place)?;
+                self.cluster.facts.state(&host, manager, *place);
+            } else {
+                self.cluster.note(place, "a ResourceManager has no host; assuming a separate one");
+                self.cluster.facts.state_unnamed(&format!("unknown-rm{number}"), manager, place);
+            }
         }
         // These only name things.
         for name in [
@@ -182,26 +175,24 @@ impl Builder<'_> {
     }
 
     fn add_node_managers(&mut self, workers: &[(String, SourcePos)]) -> Result<(), SpannedError> {
-        let mut hosts = BTreeSet::new();
+        let mut hosts = BTreeMap::new();
         for (name, place) in workers.iter().filter(|(name, _)| !is_loopback(name)) {
-            hosts.insert(self.table.host(name, *place)?);
+            hosts.insert(self.table.host(name, *place)?, *place);
         }
-        if hosts.is_empty() {
-            self.cluster.note(
-                self.first,
-                &format!("no workers are listed; assuming {PLACEHOLDER_COUNT} NodeManagers"),
-            );
-            self.assume(NODE_MANAGER, "unknown-nm");
-            return Ok(());
+        let step = hosts.len().div_ceil(NODE_MANAGERS_MAX);
+        if 1 < step {
+            let (some, all) = (hosts.len().div_ceil(step), hosts.len());
+            let note = format!("simulating NodeManagers on {some} of {all} workers");
+            self.cluster.note(self.first, &note);
         }
-        let sample = hosts.iter().step_by(hosts.len().div_ceil(NODE_MANAGERS_MAX));
-        if sample.len() < hosts.len() {
-            self.cluster.note(
-                self.first,
-                &format!("simulating NodeManagers on {} of {} workers", sample.len(), hosts.len()),
-            );
+        let facts = &mut self.cluster.facts;
+        for (index, (host, place)) in hosts.iter().enumerate() {
+            match index % step {
+                0 => facts.state(host, ImportedProcess::new(NODE_MANAGER), *place),
+                _ => facts.state_unmodelled(NODE_MANAGER, (host, *place), gaps::SAMPLED),
+            }
         }
-        sample.for_each(|host| self.cluster.run(host, ImportedProcess::new(NODE_MANAGER)));
+        facts.lack(NODE_MANAGER, &gaps::NODE_MANAGERS, self.first);
         Ok(())
     }
 
@@ -242,11 +233,7 @@ impl Builder<'_> {
         let is_shared = class.ends_with("FileSystemRMStateStore")
             && !uri.is_some_and(|uri| uri.starts_with("file:"));
         if is_shared && self.cluster.count(NAMENODE) == 0 {
-            self.cluster.note(
-                self.first,
-                "assuming the state store is in HDFS, with one NameNode; pass hdfs-site.xml",
-            );
-            self.cluster.assume("unknown-nn", ImportedProcess::new(NAMENODE));
+            self.cluster.facts.lack(NAMENODE, &gaps::SUPPORTING_NAMENODE, self.first);
         }
         class.ends_with("ZKRMStateStore")
     }
@@ -273,16 +260,13 @@ impl Builder<'_> {
                             the cluster's ensemble";
                 self.cluster.note_unmodelled(place, note);
             }
+            hosts.iter().for_each(|host| self.cluster.facts.refer(ZOOKEEPER, host, place));
             return Ok(());
         }
-        if hosts.is_empty() {
-            self.cluster.note(
-                place,
-                &format!("hadoop.zk.address is unknown; assuming {PLACEHOLDER_COUNT} servers"),
-            );
-            self.assume(ZOOKEEPER, "unknown-zk");
+        for host in &hosts {
+            self.cluster.facts.state(host, ImportedProcess::new(ZOOKEEPER), place);
         }
-        hosts.iter().for_each(|host| self.cluster.run(host, ImportedProcess::new(ZOOKEEPER)));
+        self.cluster.facts.lack(ZOOKEEPER, &gaps::ENSEMBLE, place);
         Ok(())
     }
 }

@@ -3,6 +3,8 @@
 //! The values are limits chosen for hosts that normally respond within milliseconds. None of these
 //! settings affects quorums, durability or the fencing methods.
 
+use hadr_check::Design;
+
 /// Settings that are changed together.
 pub struct Tuning {
     /// Orders the tunings of all systems. The search tries to do without the riskier ones first.
@@ -14,6 +16,33 @@ pub struct Tuning {
     pub keys: &'static [(&'static str, &'static str, &'static str)],
     pub effect: &'static str,
     pub caution: &'static str,
+    /// The daemons that these values would take for failed after a shorter pause.
+    pub pauses: &'static [Pause],
+    /// Whether upstream's advice allows the values for this cluster.
+    pub is_allowed: fn(&Design<'_>) -> bool,
+}
+
+impl Tuning {
+    /// Supplies the fields of a timeout that detects no failure, and that any cluster may lower.
+    pub(crate) const PLAIN: Tuning = Tuning {
+        risk: 0,
+        role: "",
+        keys: &[],
+        effect: "",
+        caution: "",
+        pauses: &[],
+        is_allowed: |_| true,
+    };
+}
+
+/// Pauses of one daemon, such as those of a garbage collector, that show the price of a tuning.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Pause {
+    pub daemon: &'static str,
+    pub selector: &'static str,
+    /// The role that may then fail over or exit.
+    pub role: &'static str,
+    pub seconds: [u64; 4],
 }
 
 pub const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";

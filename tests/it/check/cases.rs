@@ -220,6 +220,23 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
             &["config.mirrormaker.emit.checkpoints.enabled=false"],
         ),
     ),
+    (
+        "mirrormaker/connectors-differ",
+        Case::Files(
+            "--kafka-mirror",
+            &["clusters=a,b\na.bootstrap.servers=a:1\nb.bootstrap.servers=b:1\n\
+               a->b.enabled=true\nconnectors-differ.offset-syncs.topic.location=target"],
+        ),
+    ),
+    (
+        "mirrormaker/copies-nothing",
+        Case::Files(
+            "--kafka-mirror",
+            &["clusters=a,b\na.bootstrap.servers=a:1\nb.bootstrap.servers=b:1\n\
+               a->b.enabled=true\ntopics.exclude=.*"],
+        ),
+    ),
+    ("statements/commits-not-synced", Case::Files("--my-cnf", &["[mysqld]\nsync_binlog=0"])),
     ("kafka/temporary-directory", Case::Kafka("log.dirs=/data,/dev/shm/kafka")),
     ("kafka/misspelt-key", Case::Kafka("min.insync.replica=2")),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),

@@ -153,7 +153,7 @@ fn imports_metastores_and_database() {
 
     let client = properties(&[("hive.metastore.uris", "thrift://a:9083")]);
     let notes = import(&[("hive-site.xml", &client)]).unwrap().notes;
-    assert!(notes[0].contains("assuming one database on a separate host"), "{notes:?}");
+    assert!(notes[1].contains("assuming 1 database server"), "{notes:?}");
     let none = properties(&[("hive.metastore.warehouse.dir", "/w")]);
     let embedded = import(&[("hive-site.xml", &none)]).unwrap();
     assert_eq!(roles(&load_imported_with(&vocabulary, &embedded)), ["db1 database"]);
@@ -429,7 +429,7 @@ fn client_config_assumes_default_servers() {
     assert!(imported.client_only);
     assert_eq!(roles(&load_imported(&imported)).len(), 3 + 3 + 2 + 2);
     assert!(
-        imported.notes[1].contains("treated as a client configuration"),
+        imported.notes.iter().any(|note| note.contains("treated as a client configuration")),
         "{:?}",
         imported.notes
     );

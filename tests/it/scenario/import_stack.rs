@@ -194,7 +194,7 @@ fn imports_vrrp_without_virtual_server() {
     assert!(imported.notes.iter().any(|note| note.contains("no Metastore client uses")));
     let alone = "virtual_server 10.0.0.1 9083 {\n real_server 10.0.0.2 9083 {\n }\n}\n";
     let (_, scenario) = import_files(&[("keepalived.conf", alone)]).expect("it can be read");
-    let expected = ["database database", "metastore 10.0.0.2", "metastore-lvs keepalived"];
+    let expected = ["database database", "metastore 10.0.0.2", "metastore-lvs haproxy"];
     assert_eq!(placed(&scenario), expected);
 }
 
@@ -321,7 +321,7 @@ fn imports_patroni_members() {
     ];
     let (imported, scenario) = import_files(&files).expect("it can be read");
     let placed = placed(&scenario);
-    for expected in ["database pg1", "database pg2", "database pg3", "zookeeper zookeeper3"] {
+    for expected in ["database pg1", "database pg2", "database pg3", "zookeeper etcd3"] {
         assert!(placed.iter().any(|one| one == expected), "{expected}: {placed:#?}");
     }
     assert_eq!(placed.iter().filter(|one| one.starts_with("database-proxy ")).count(), 1);

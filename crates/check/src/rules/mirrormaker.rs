@@ -1,6 +1,7 @@
 //! Rules for MirrorMaker 2.
 
 use hadr_core::engine::config::parse_bytes;
+use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 
 use super::kafka::{BROKER, FACTOR, MIN_ISR};
@@ -34,11 +35,31 @@ const WRITES_ELSEWHERE: Rule = Rule {
     because: "Kafka Connect writes to the cluster that its workers belong to, and Strimzi 0.45 \
               rejects a resource whose connectCluster is not the target",
 };
+const CONNECTORS_DIFFER: Rule = Rule {
+    id: "mirrormaker/connectors-differ",
+    severity: Severity::Warning,
+    title: "a mirror's two connectors disagree",
+    because: "Strimzi gives each connector only its own config, and the checkpoint connector must \
+              find the topics and offsets that the source connector writes",
+};
+const COPIES_NOTHING: Rule = Rule {
+    id: "mirrormaker/copies-nothing",
+    severity: Severity::Lethal,
+    title: "a mirror excludes every topic",
+    because: "the exclude pattern takes precedence over the list of topics",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "mirrormaker",
     about: "MirrorMaker 2",
-    rules: &[&OFFSETS_NOT_SYNCED, &NO_SPARE_REPLICA, &RECORD_TOO_LARGE, &WRITES_ELSEWHERE],
+    rules: &[
+        &OFFSETS_NOT_SYNCED,
+        &NO_SPARE_REPLICA,
+        &RECORD_TOO_LARGE,
+        &WRITES_ELSEWHERE,
+        &CONNECTORS_DIFFER,
+        &COPIES_NOTHING,
+    ],
     find,
 };
 
@@ -68,6 +89,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     }
     found.extend(design.of_role(MIRROR).flat_map(|worker| size_limits(design, worker)));
     found.extend(writes_elsewhere(design));
+    found.extend(design.said.iter().filter_map(unmodelled_setting));
 
     // Workers and flows may share a setting.
     let mut distinct: Vec<Finding> = Vec::new();
@@ -207,4 +229,35 @@ fn writes_elsewhere(design: &Design<'_>) -> Option<Finding> {
         ),
         "Set connectCluster to the alias in targetCluster, with one resource for each target.",
     ))
+}
+
+/// The finding about a setting that no model reads. Its key may start with a flow.
+fn unmodelled_setting(setting: &RawSetting) -> Option<Finding> {
+    if !setting.counts || setting.family != Some(MIRROR) {
+        return None;
+    }
+    let is = |key: &str| setting.key == key || setting.key.ends_with(&format!(".{key}"));
+    if let Some(key) = setting.key.strip_prefix("connectors-differ.") {
+        let finding = Finding::missing(&CONNECTORS_DIFFER, Some(setting));
+        return Some(finding.explain(
+            format!(
+                "The connectors have different values for {key}, so consumers find no usable \
+                 offsets at the target."
+            ),
+            format!("Give {key} the same value in sourceConnector and checkpointConnector."),
+        ));
+    }
+    if is("emit.offset-syncs.enabled") && setting.value.eq_ignore_ascii_case("false") {
+        return Some(Finding::about(&OFFSETS_NOT_SYNCED, Some(setting)).explain(
+            "No offsets can be translated. After a failover, consumers skip the unread records or \
+             repeat all, as auto.offset.reset says.",
+            "emit.offset-syncs.enabled = true",
+        ));
+    }
+    let excludes_all =
+        setting.value.split(',').any(|pattern| [".*", ".+"].contains(&pattern.trim()));
+    ((is("topics.exclude") || is("topics.blacklist")) && excludes_all).then(|| {
+        Finding::about(&COPIES_NOTHING, Some(setting))
+            .explain("The target receives nothing.", "Exclude only the topics that need no copy.")
+    })
 }

@@ -71,7 +71,13 @@ pub(crate) fn drop_invalidated_findings(findings: &mut Vec<Finding>) {
 }
 
 /// The rules that report too few servers, and the role that each counts.
-const COUNTING_RULES: [(&str, &str); 9] = [
+const COUNTING_RULES: [(&str, &str); 15] = [
+    ("routers/single-router", "router"),
+    ("places/zookeeper-together", "zookeeper"),
+    ("statements/one-database", "database"),
+    ("statements/one-catalogd", "catalogd"),
+    ("statements/one-statestored", "statestored"),
+    ("hiveserver2/one-server", "hiveserver2"),
     ("voters/journals-without-spare", "journalnode"),
     ("voters/journals-even", "journalnode"),
     ("voters/zookeeper-without-spare", "zookeeper"),

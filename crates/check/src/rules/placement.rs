@@ -52,8 +52,8 @@ const ELECTION: Rule = Rule {
     id: "places/zookeeper-together",
     severity: Severity::Warning,
     title: "the ZooKeeper quorum depends on one failure domain",
-    because: "without a quorum no failover controller can acquire the lock; the active NameNode \
-              keeps serving, but cannot fail over",
+    because: "without a quorum no system that uses ZooKeeper can elect a leader; an active \
+              NameNode keeps serving, but cannot fail over",
 };
 
 pub(super) const FAMILY: Family = Family {
@@ -67,7 +67,42 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
     let found = services.iter().flat_map(|service| single_points_of_failure(design, service));
     let automatic = services.iter().filter(|service| service.automatic);
-    found.chain(automatic.filter_map(|service| election(design, service, &services))).collect()
+    let found = found.chain(automatic.clone().filter_map(|it| election(design, it, &services)));
+    let ensembles = design.groups("zookeeper").into_iter().map(|(_, servers)| servers);
+    let others = ensembles.filter(|servers| automatic.clone().all(|it| it.servers != *servers));
+    found.chain(others.filter_map(|servers| plain_ensemble(design, &servers))).collect()
+}
+
+/// The word for a failure domain. An import has a `domain` only for a node that runs containers.
+fn noun(design: &Design<'_>, domain: &FailureDomain<'_>) -> &'static str {
+    let is_node = domain.kind == "domain" && design.origin != Origin::Scenario;
+    if is_node { "node" } else { domain.kind }
+}
+
+/// Reports the smallest failure domain that stops an ensemble which no ZKFC uses.
+fn plain_ensemble(design: &Design<'_>, servers: &[&ProcessSpec]) -> Option<Finding> {
+    let elect = election_quorums(design, servers);
+    let all = failure_domains(&design.scenario.topology);
+    let domain = all.iter().flatten().find(|domain| {
+        // An ensemble that is wholly in one rack or site was not meant to survive it.
+        let is_home = servers.iter().all(|server| domain.hosts.contains(&server.host))
+            && !["host", "node"].contains(&noun(design, domain));
+        // The `voters` rules report a single server that outweighs the others.
+        let count = servers.iter().filter(|server| domain.hosts.contains(&server.host)).count();
+        3 <= servers.len() && 1 < count && !is_home && !all_met(&elect, &domain.hosts)
+    })?;
+    let (kind, name) = (noun(design, domain), domain.name);
+    let at = if ["host", "node"].contains(&kind) { "on" } else { "in" };
+    let run = list(servers.iter().copied().filter(|server| domain.hosts.contains(&server.host)));
+    let finding = Finding::missing(&ELECTION, design.quorum_setting(None)).explain(
+        format!("{run} {at} {kind} {name}. While that {kind} is down, ZooKeeper is unavailable."),
+        format!("Spread the ZooKeeper servers over three {kind}s, with fewer than half {at} each."),
+    );
+    let loss = [fault("power-loss", &format!("{}:{name}", domain.kind), "10s", "never")];
+    let load = (Workload::Ensemble, client_rack(design, domain));
+    let description = format!("{kind} {name} loses power");
+    let repro = Reproduction::from_rack(&description, load, &loss, Symptom::Outage);
+    Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(repro), ..finding })
 }
 
 fn single_points_of_failure(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Finding> {
@@ -106,6 +141,7 @@ fn single_points_of_failure(design: &Design<'_>, service: &Nameservice<'_>) -> V
         for domain in places.iter().filter(|domain| causes_outage(&domain.hosts)) {
             let smaller = reported.iter().any(|other| other.hosts.is_subset(&domain.hosts));
             if !smaller && !domain.hosts.iter().any(|host| is_critical_host(*host)) {
+                let rule = if noun(design, domain) == "node" { &HOST } else { rule };
                 found.push(finding(design, service, rule, domain));
                 reported.push(domain);
             }
@@ -141,12 +177,12 @@ fn election(
         !all_met(&elect, &domain.hosts)
             && services.iter().all(|service| serves_without(design, service, &domain.hosts))
     })?;
-    let (kind, name) = (domain.kind, domain.name);
+    let (kind, name) = (noun(design, domain), domain.name);
     let servers = service.servers.iter().copied();
     let servers = servers.filter(|server| domain.hosts.contains(&server.host));
-    let (at, run) = (if kind == "host" { "on" } else { "in" }, list(servers));
+    let (at, run) = (if ["host", "node"].contains(&kind) { "on" } else { "in" }, list(servers));
     let faults = [
-        fault("power-loss", &format!("{kind}:{name}"), "10s", "never"),
+        fault("power-loss", &format!("{}:{name}", domain.kind), "10s", "never"),
         fault("kill", "active-namenode", "60s", "never"),
     ];
     let description =
@@ -199,8 +235,8 @@ fn finding(
         }
         _ => String::new(),
     };
-    let (kind, name) = (domain.kind, domain.name);
-    let at = if kind == "host" { "on" } else { "in" };
+    let (kind, name) = (noun(design, domain), domain.name);
+    let at = if ["host", "node"].contains(&kind) { "on" } else { "in" };
     let consequence = format!(
         "{run} {at} {kind} {name}. If that {kind} fails{while_active}, HDFS is unavailable until \
          the {kind} recovers."
@@ -216,7 +252,7 @@ fn finding(
         _ if !all_met(&journal, &domain.hosts) => {
             "Place as many journal servers elsewhere as a write needs: over two thirds for PBFT."
         }
-        "host" => {
+        "host" | "node" => {
             "Place enough quorum members on other hosts to keep a majority without this host."
         }
         "rack" => "Spread each quorum over three racks, with fewer than half in each.",
@@ -236,7 +272,7 @@ fn finding(
             lost.name, other.name, lost.name
         ));
     }
-    faults.push(fault("power-loss", &format!("{kind}:{name}"), "40s", "never"));
+    faults.push(fault("power-loss", &format!("{}:{name}", domain.kind), "40s", "never"));
     let description = format!("{kind} {name} loses power{while_active}");
     let load = (Workload::Writers(service.name), client_rack(design, domain));
     let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Outage);

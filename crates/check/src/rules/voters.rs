@@ -40,8 +40,8 @@ const SERVERS_FEW: Rule = Rule {
     id: "voters/zookeeper-without-spare",
     severity: Severity::Warning,
     title: "the ZooKeeper ensemble tolerates no failure",
-    because: "without a quorum no failover controller can acquire the lock; the active NameNode \
-              keeps serving, but cannot fail over",
+    because: "without a quorum no system that uses ZooKeeper can elect a leader; an active \
+              NameNode keeps serving, but cannot fail over",
 };
 const SERVERS_EVEN: Rule = Rule {
     id: "voters/zookeeper-even",
@@ -244,8 +244,12 @@ fn servers(
     let count = servers.len();
     let uses = |service: &&Nameservice<'_>| service.automatic && service.servers == servers;
     let service = services.iter().find(uses);
-    let zookeeper_only = design.of_role("namenode").next().is_none();
-    if !is_badly_sized(count) || !(zookeeper_only || service.is_some()) {
+    let zookeeper_only = service.is_none();
+    // A scenario's spare ensemble may serve nothing, whereas the user's files describe one in use.
+    let is_unused = zookeeper_only
+        && design.origin == Origin::Scenario
+        && design.of_role("namenode").next().is_some();
+    if !is_badly_sized(count) || is_unused {
         return None;
     }
     let listed = || design.all_of("server").filter(|_| !is_in_separate_ensemble(servers[0]));
@@ -295,7 +299,10 @@ fn servers(
     let extra = if count == 1 { 2 } else { 1 };
     let fix = format!("Run {} voting ZooKeeper servers on separate hosts.", count + extra);
     let repro = Reproduction { advice: add_processes(design, ZOOKEEPER, extra), ..repro };
-    Some(Finding::about(rule, setting).explain(consequence, fix).with_reproduction(repro))
+    // The workload of a plain ensemble cannot choose among several.
+    let has_workload = !zookeeper_only || design.groups(ZOOKEEPER).len() == 1;
+    let finding = Finding::about(rule, setting).explain(consequence, fix);
+    Some(Finding { drill: has_workload.then_some(repro), ..finding })
 }
 
 fn ignored(design: &Design<'_>) -> Option<Finding> {

@@ -23,6 +23,10 @@ pub(super) struct Node {
     pub(super) place: Place,
     /// Compose's `!reset` and `!override` discard what earlier files set.
     pub(super) replaces: bool,
+    /// `!reset` also discards its own value.
+    pub(super) is_reset: bool,
+    /// Whether it is a scalar without quotes, which may be a number.
+    is_plain: bool,
     value: Rc<Value>,
     expanded_bytes: usize,
 }
@@ -52,6 +56,19 @@ impl Node {
 
     pub(super) fn text(&self) -> Option<&str> {
         if let Value::Scalar(text, _) = &*self.value { Some(text) } else { None }
+    }
+
+    /// The value of a whole number as YAML 1.1 writes it, such as `12_000` or the octal `0750`.
+    pub(super) fn integer(&self) -> Option<i64> {
+        let text = self
+            .text()
+            .filter(|it| self.is_plain && it.starts_with(|c: char| c.is_ascii_digit()))?;
+        let digits = text.replace('_', "");
+        let radixes = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)].into_iter();
+        let mut prefixed = radixes.filter_map(|(prefix, radix)| {
+            i64::from_str_radix(digits.strip_prefix(prefix)?, radix).ok()
+        });
+        prefixed.next().or_else(|| digits.parse().ok())
     }
 
     /// The scalar at `path`, or an empty string.
@@ -95,13 +112,16 @@ struct Open {
     place: Place,
     anchor: usize,
     replaces: bool,
+    is_reset: bool,
     is_mapping: bool,
     /// For a mapping, keys alternate with values.
     children: Vec<Node>,
 }
 
-fn replaces(tag: Option<&Tag>) -> bool {
-    tag.is_some_and(|tag| ["reset", "override"].contains(&tag.suffix.as_str()))
+/// Whether a tag discards what earlier files set, and whether it also discards its own value.
+fn discards(tag: Option<&Tag>) -> (bool, bool) {
+    let name = tag.map_or("", |tag| tag.suffix.as_str());
+    (["reset", "override"].contains(&name), name == "reset")
 }
 
 fn mapping(children: &[Node]) -> Result<Value, Diagnostic> {
@@ -126,7 +146,7 @@ fn mapping(children: &[Node]) -> Result<Value, Diagnostic> {
 
 /// Returns the root of each document.
 pub(super) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
-    let start = Place::start_of(path);
+    let (start, text) = (Place::start_of(path), &*crate::yaml::with_closers_moved(text));
     let place = |at: &Marker| Place { line: at.line(), column: at.col() + 1, ..start.clone() };
     let (mut roots, mut open, mut anchors) = (Vec::new(), Vec::<Open>::new(), BTreeMap::new());
     let (lines, mut total_bytes) = (Vec::from_iter(text.lines()), 0);
@@ -143,12 +163,20 @@ pub(super) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
                     return Err(place.error(message, "remove this resource"));
                 }
                 let (is_mapping, anchor) = (matches!(event, Event::MappingStart(..)), *anchor);
-                let replaces = replaces(tag.as_deref());
-                open.push(Open { place, anchor, replaces, is_mapping, children: Vec::new() });
+                let (replaces, is_reset) = discards(tag.as_deref());
+                open.push(Open {
+                    place,
+                    anchor,
+                    replaces,
+                    is_reset,
+                    is_mapping,
+                    children: Vec::new(),
+                });
                 continue;
             }
             Event::MappingEnd | Event::SequenceEnd => {
-                let Some(Open { place, anchor, replaces, is_mapping, children }) = open.pop()
+                let Some(Open { place, anchor, replaces, is_reset, is_mapping, children }) =
+                    open.pop()
                 else {
                     continue;
                 };
@@ -156,7 +184,17 @@ pub(super) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
                     children.iter().fold(NODE_BYTES, |sum, child| sum + child.expanded_bytes);
                 let value = if is_mapping { mapping(&children)? } else { Value::List(children) };
                 total_bytes += NODE_BYTES;
-                (Node { place, replaces, value: Rc::new(value), expanded_bytes }, anchor)
+                (
+                    Node {
+                        place,
+                        replaces,
+                        is_reset,
+                        is_plain: false,
+                        value: Rc::new(value),
+                        expanded_bytes,
+                    },
+                    anchor,
+                )
             }
             Event::Scalar(text, style, anchor, tag) => {
                 let value = match (style, &**text) {
@@ -171,10 +209,21 @@ pub(super) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
                     }
                     _ => Value::Scalar(text.to_string(), None),
                 };
-                let (replaces, expanded_bytes) =
-                    (replaces(tag.as_deref()), NODE_BYTES + text.len());
+                let ((replaces, is_reset), is_plain) =
+                    (discards(tag.as_deref()), *style == ScalarStyle::Plain);
+                let expanded_bytes = NODE_BYTES + text.len();
                 total_bytes += expanded_bytes;
-                (Node { place, replaces, value: Rc::new(value), expanded_bytes }, *anchor)
+                (
+                    Node {
+                        place,
+                        replaces,
+                        is_reset,
+                        is_plain,
+                        value: Rc::new(value),
+                        expanded_bytes,
+                    },
+                    *anchor,
+                )
             }
             Event::Alias(anchor) => {
                 let node: &Node = anchors.get(anchor).ok_or_else(|| {

@@ -71,6 +71,11 @@ impl<'a> Loader<'a> {
         Ok(())
     }
 
+    /// The text of one of the files that were given or found.
+    pub(super) fn read_path(&self, path: &str) -> Option<String> {
+        text::read(path, self.reader).ok()
+    }
+
     /// Reads the file that is named at `place`. `None` if it is missing, or is on the Docker host.
     pub(super) fn read(&self, name: &str, place: &Place) -> Result<Option<Rc<Text>>, Diagnostic> {
         self.charge(name.len(), place)?;

@@ -33,8 +33,10 @@ use service::Service;
 pub(crate) use spelling::Target;
 pub use spelling::{Operation, Spelling, spell};
 
+use crate::copies::FileCopy;
 use crate::coverage::UnassessedService;
 use crate::inputs::FileFlag;
+use crate::inventory::{Basis, Facts, Fate, Inventory, Location};
 use crate::unassessed;
 
 /// The remedy for a value that comes from outside the files.
@@ -60,6 +62,22 @@ pub(crate) struct GeneratedFile {
     pub(crate) text: Option<String>,
 }
 
+/// One replica of a service.
+#[derive(Clone, Debug)]
+pub(crate) struct Container {
+    pub(crate) role: &'static str,
+    /// Its host, followed by its other names.
+    pub(crate) names: Vec<String>,
+    /// The machine to which it is bound.
+    pub(crate) node: Option<String>,
+    pub(crate) at: Location,
+}
+
+impl Container {
+    /// The role of a container that no image reader has imported.
+    pub(crate) const UNKNOWN_ROLE: &str = "container";
+}
+
 /// What containers reveal, but the generated files cannot express.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ContainerFacts {
@@ -68,17 +86,42 @@ pub(crate) struct ContainerFacts {
     pub(crate) aliases: Vec<Vec<String>>,
     /// Every Kafka broker has a file, so none is to be assumed.
     pub(crate) lists_all_brokers: bool,
-    /// What is assumed about the hosts of the containers.
-    pub(crate) placement: Option<&'static str>,
+    pub(crate) containers: Vec<Container>,
+    /// What is assumed about the hosts of the imported containers.
+    placement: Option<&'static str>,
+    /// The same for the others, which count only if the settings name them.
+    placement_of_others: Option<&'static str>,
     /// The role and host of each server that the settings need, but that no container runs.
     pub(crate) unseen: Vec<(&'static str, String)>,
     pub(crate) node_managers: Vec<(String, SourcePos)>,
     pub(crate) hive_servers: Vec<(String, SourcePos)>,
 }
 
+impl ContainerFacts {
+    /// What the result assumes about the containers' machines. `None` if all of them are stated.
+    pub(crate) fn assumed_placement(
+        &self,
+        inventory: &Inventory,
+        facts: &Facts,
+    ) -> Option<&'static str> {
+        let mut others =
+            inventory.other_facts.iter().filter(|it| it.role == Container::UNKNOWN_ROLE);
+        let names_others = others.any(|fact| fact.fate == Fate::Merged);
+        let bound = BTreeSet::from_iter(facts.nodes().iter().flat_map(|(_, hosts)| hosts));
+        let mut named = inventory.servers.iter().filter(|server| server.basis == Basis::Named);
+        let are_all_bound = !bound.is_empty() && named.all(|server| bound.contains(&server.host));
+        let placement = self.placement.or(self.placement_of_others.filter(|_| names_others));
+        placement.filter(|_| !are_all_bound)
+    }
+}
+
 #[derive(Default)]
 pub(crate) struct Expansion {
     pub(crate) files: Vec<GeneratedFile>,
+    /// The differing files of further containers, each with its text unless it is mounted.
+    pub(crate) copies: Vec<(FileCopy, Option<String>)>,
+    /// The normalised paths of the files that the imported containers mount.
+    mounted: BTreeSet<String>,
     pub(crate) facts: ContainerFacts,
     pub(crate) targets: Vec<Target>,
     pub(crate) notes: Vec<String>,
@@ -88,6 +131,8 @@ pub(crate) struct Expansion {
     pub(crate) errors: Vec<Diagnostic>,
     /// The position and label of each service and resource that is not imported.
     left_out: Vec<(Place, String)>,
+    /// The same for what the simulation omits of those that are.
+    omissions: Vec<(Place, String)>,
     config_maps: Vec<UnusedConfigMap>,
     /// The notes that a resource is left out, if the reader of `--env-file` may still read it.
     withdrawable_notes: Vec<(Place, String)>,
@@ -103,6 +148,10 @@ struct UnusedConfigMap {
 }
 
 impl Expansion {
+    pub(crate) fn is_mounted(&self, path: &str) -> bool {
+        self.mounted.contains(&loader::normalise(path))
+    }
+
     pub(crate) fn reads_variables_from(&self, path: &str) -> bool {
         self.variable_files.contains(&loader::normalise(path))
     }
@@ -126,7 +175,12 @@ impl Expansion {
             self.config_maps.iter().filter(|map| !map.paths.iter().any(|it| is_imported(it)));
         let all = self.left_out.iter().map(|(place, label)| (place, label));
         let all = all.chain(unused.map(|map| (&map.place, &map.label)));
-        all.map(|(place, label)| unassessed::service(label, &place.file, Some(place.line)))
+        let service = |(place, label): (&Place, &String)| {
+            unassessed::service(label, &place.file, Some(place.line))
+        };
+        let containers = all.map(|it| UnassessedService { is_container: true, ..service(it) });
+        containers
+            .chain(self.omissions.iter().map(|(place, name)| service((place, name))))
             .collect()
     }
 }
@@ -169,6 +223,13 @@ pub(crate) fn expand(
     let is_handled = |it: &Service| output.handled.contains(&(it.label.clone(), it.place.clone()));
     let (handled, mut left_out): (Vec<_>, Vec<_>) = services.iter().partition(|it| is_handled(it));
     left_out.retain(|service| service.platform != service::Platform::Detached);
+    // A sidecar shares its pod with an imported container.
+    let is_sidecar = |it: &Service| handled.iter().any(|other| other.hosts == it.hosts);
+    for service in left_out.iter().filter(|service| !is_sidecar(service)) {
+        output.add_containers(Container::UNKNOWN_ROLE, service);
+        let placement = service.platform.placement();
+        output.expansion.facts.placement_of_others = placement.map(|(assumption, _)| assumption);
+    }
     let left_out = left_out.into_iter().map(|it| (it.place.clone(), it.label.clone()));
     output.expansion.left_out.splice(..0, left_out);
     resources.add_config_maps(&handled, &mut output)?;

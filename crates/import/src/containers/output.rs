@@ -4,19 +4,21 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
-use super::dns::Directory;
+use super::dns::{Directory, hosts_in, is_own_address};
 use super::loader::{Loader, Text, normalise};
 use super::origins::{Origin, Place};
 use super::service::{Platform, Service, Value};
 use super::settings::{Format, Settings};
 use super::spelling::{Form, Target};
-use super::{Expansion, GeneratedFile};
-use crate::ARCHIVE_SEPARATOR;
+use super::{Container, Expansion, GeneratedFile};
+use crate::cluster::{RPC, SHARED_EDITS};
+use crate::copies::{FileCopy, Usage};
 use crate::display::name_list;
-use crate::flags::ENV_FILE;
-use crate::flags::{REGIONSERVERS, WORKERS, YARN_SITE};
+use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG};
 use crate::inputs::FileFlag;
+use crate::inventory::Location;
 use crate::secrets::{key_without_value, mentions_secret};
+use crate::{ARCHIVE_SEPARATOR, text, xml, zoo_cfg};
 
 /// The width of a list of names in a note.
 pub(super) const LIST_WIDTH: usize = 1_000;
@@ -82,6 +84,77 @@ impl<'a> Output<'a> {
         true
     }
 
+    /// Lets the containers describe a system if its ordinary files name no other server. Those are
+    /// then an application's files or samples.
+    fn dismiss_client_files(&mut self, flags: &[FileFlag]) {
+        const LISTS: [&str; 5] =
+            ["fs.default", RPC, "zookeeper.connect", "controller.quorum.", "server."];
+        let is_rival = |name: &str| flags.iter().any(|flag| flag.name == name);
+        let names_only_containers = |&(path, name): &(&str, &str)| {
+            let kinds = [CORE_SITE, HDFS_SITE, ZOO_CFG, crate::kafka::SERVER];
+            let is_comparable = kinds.iter().any(|flag| flag.name == name);
+            let Some(text) = self.loader.read_path(path).filter(|_| is_comparable) else {
+                return false;
+            };
+            let settings = match xml::parse(0, &text).ok().filter(|_| text::is_xml(&text)) {
+                Some(steps) => {
+                    xml::properties(steps).into_iter().map(|it| (it.name, it.value)).collect()
+                }
+                None => Vec::from_iter(
+                    zoo_cfg::read_lines(0, &text).into_iter().map(|it| (it.key, it.value)),
+                ),
+            };
+            // The settings of a server show that its image was built with this file.
+            let is_built_in = settings.iter().any(|(key, _)| key.starts_with(SHARED_EDITS));
+            let lists =
+                settings.iter().filter(|(key, _)| LISTS.iter().any(|it| key.starts_with(it)));
+            // A value without a port is a timeout or a nameservice.
+            let mut hosts = lists
+                .filter(|(_, value)| value.rsplit("//").next().is_some_and(|it| it.contains(':')))
+                .flat_map(|(_, value)| hosts_in(value));
+            let is_inside = |host: &str| {
+                is_own_address(host)
+                    || host.parse::<u16>().is_ok()
+                    || !self.directory.resolve(host).is_empty()
+            };
+            !is_built_in && hosts.all(is_inside)
+        };
+        if self.others.iter().filter(|(_, name)| is_rival(name)).all(names_only_containers) {
+            self.others.retain(|(_, name)| !is_rival(name));
+        }
+    }
+
+    /// States that each replica of a service runs `role`.
+    pub(super) fn add_containers(&mut self, role: &'static str, service: &Service) {
+        let at = Location { file: service.place.file.to_string(), line: service.place.line };
+        // The other names of a scaled service stand for all its replicas.
+        let aliases = if service.hosts.len() == 1 { &service.aliases[..] } else { &[] };
+        for host in &service.hosts {
+            let names = [host].into_iter().chain(aliases).cloned().collect();
+            let (node, at) = (service.node.clone(), at.clone());
+            self.expansion.facts.containers.push(Container { role, names, node, at });
+        }
+    }
+
+    /// The path of the file that was added last.
+    pub(super) fn last_path(&self) -> String {
+        self.expansion.files.last().map(|file| file.path.clone()).unwrap_or_default()
+    }
+
+    /// Turns the file that was added last into a copy, which is checked but not simulated.
+    pub(super) fn demote_to_copy(&mut self, owner: &Service, usage: Usage) {
+        let Some(GeneratedFile { path, flag: Some(flag), text }) = self.expansion.files.pop()
+        else {
+            return;
+        };
+        let is_same =
+            |(known, own): &(FileCopy, _)| known.path == path || text.is_some() && *own == text;
+        if !self.expansion.copies.iter().any(is_same) {
+            let owner = owner.place.note(&owner.label);
+            self.expansion.copies.push((FileCopy { flag, path, usage, owner }, text));
+        }
+    }
+
     /// Decides whether to import the services of one system.
     pub(super) fn accept(
         &mut self,
@@ -90,6 +163,9 @@ impl<'a> Output<'a> {
     ) -> Result<bool, Diagnostic> {
         let Some(first) = services.first() else { return Ok(false) };
 
+        if services.iter().any(|it| !it.variables.is_empty() || !it.files.is_empty()) {
+            self.dismiss_client_files(flags);
+        }
         let labels = Vec::from_iter(services.iter().map(|service| &service.label));
         if self.is_described(flags, &name_list(&labels, LIST_WIDTH), &first.place) {
             return Ok(false);
@@ -106,29 +182,17 @@ impl<'a> Output<'a> {
                 let message = format!("{} runs on an unknown number of nodes", service.label);
                 return Err(service.place.error(message, "pass a copy that sets replicas instead"));
             }
-            if let Some(node) = service.node.as_ref().filter(|_| 1 < service.hosts.len()) {
-                let label = &service.label;
-                self.leave_out(&service.place, format!("loss of {node}, the only node of {label}"));
-            }
             self.expansion.notes.extend(service.notes.iter().cloned());
             self.expansion.variable_files.extend(service.variable_files.iter().cloned());
         }
-        self.note_placement(first.platform, &first.place);
+        if let Some(unbound) = services.iter().find(|service| service.node.is_none()) {
+            self.note_placement(unbound.platform, &unbound.place);
+        }
         Ok(true)
     }
 
     pub(super) fn note_placement(&mut self, platform: Platform, place: &Place) {
-        let (placement, note) = match platform {
-            Platform::Detached => return,
-            Platform::Compose => (
-                "each container has its own host",
-                "assuming a host for each container; on one Docker host, they all fail together",
-            ),
-            Platform::Kubernetes => (
-                "each pod has its own node",
-                "assuming a node for each pod; affinity, probes and rescheduling are not simulated",
-            ),
-        };
+        let Some((placement, note)) = platform.placement() else { return };
         self.expansion.facts.placement.get_or_insert(placement);
         // It comes first, since it qualifies every result.
         if self.platforms.insert(note) {
@@ -138,7 +202,7 @@ impl<'a> Output<'a> {
 
     /// Lists something as not assessed, which unlike a note appears in the headline.
     pub(super) fn leave_out(&mut self, place: &Place, name: String) {
-        self.expansion.left_out.push((place.clone(), name));
+        self.expansion.omissions.push((place.clone(), name));
     }
 
     /// Reports a daemon whose data, in `folders`, does not outlive its container.
@@ -229,6 +293,7 @@ impl<'a> Output<'a> {
         let mounted = service.files.values().filter_map(|file| file.path.as_ref());
         for path in mounted.chain(&service.variable_files) {
             self.others.retain(|(other, _)| normalise(other) != *path);
+            self.expansion.mounted.insert(path.clone());
         }
     }
 

@@ -63,6 +63,23 @@ pub(super) enum Platform {
     Detached,
 }
 
+impl Platform {
+    /// What is assumed about the containers' machines, in short and as a note.
+    pub(super) const fn placement(self) -> Option<(&'static str, &'static str)> {
+        match self {
+            Platform::Detached => None,
+            Platform::Compose => Some((
+                "each container has its own host",
+                "assuming a host for each container; on one Docker host, they all fail together",
+            )),
+            Platform::Kubernetes => Some((
+                "each pod has its own node",
+                "assuming a node for each pod; affinity, probes and rescheduling are not simulated",
+            )),
+        }
+    }
+}
+
 #[derive(Debug)]
 pub(super) struct Service {
     pub(super) platform: Platform,
@@ -195,6 +212,21 @@ impl Service {
     /// Whether something other than the image's entry point may change the settings.
     pub(super) fn has_script(&self) -> bool {
         self.has_init_container || !self.command.is_empty()
+    }
+
+    /// The `key=value` lines that its script writes, with `echo` or as the replacement of a `sed`.
+    pub(super) fn written_settings(&self) -> impl Iterator<Item = (String, Value)> {
+        self.command.iter().filter_map(|word| {
+            let substitution = word.text.strip_prefix('s').and_then(|rest| {
+                let delimiter = rest.chars().next().filter(|c| "/|#@".contains(*c))?;
+                rest.split(delimiter).nth(2)
+            });
+            let line = word.with_text(substitution.unwrap_or(&word.text));
+            let (key, value) = assignment(&line)?;
+            let is_key = key.contains('.')
+                && key.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '.');
+            (is_key && !value.text.is_empty()).then(|| (key.to_string(), value))
+        })
     }
 
     /// A variable that is set and not empty.

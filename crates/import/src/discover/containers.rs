@@ -6,9 +6,10 @@ use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
 
 use super::recognise::{self, UNRELATED};
-use super::select::Candidate;
+use super::select::{Candidate, inactive_content};
 use super::{Discovery, Found};
 use crate::containers::{self, ContainerFile, Expansion};
+use crate::copies::Usage;
 use crate::display::name_list;
 use crate::environment::property_lines;
 use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE};
@@ -121,6 +122,12 @@ impl Discovery {
                 }
             })
         {
+            // An application's own site file can still weaken its clients.
+            let is_read = expansion.is_mounted(&file.path);
+            let inactive = recognise::inactive_reason(&file.path).or(inactive_content(&file));
+            if file.flag == HDFS_SITE && !is_read && inactive.is_none() {
+                self.add_copy(&file, Usage::Last);
+            }
             self.skip(&file.path, "the containers' settings are used instead");
         }
         for file in candidates.iter().filter(|file| file.flag == ENV_FILE) {
@@ -131,8 +138,9 @@ impl Discovery {
         if let Some(error) = expansion.errors.first().filter(|_| is_empty) {
             return Err(error.clone());
         }
-        self.unassessed = expansion.unassessed(|path| entries.contains_key(path));
-        let names = Vec::from_iter(self.unassessed.iter().map(|service| &service.name));
+        let unassessed = expansion.unassessed(|path| entries.contains_key(path));
+        self.unassessed.extend(unassessed.iter().cloned());
+        let names = Vec::from_iter(unassessed.iter().map(|service| &service.name));
         let reason = match is_empty && !names.is_empty() {
             true => format!("no settings that hadr reads in {}", name_list(&names, 200)),
             false => "no container is imported from it".to_string(),
@@ -146,6 +154,10 @@ impl Discovery {
         self.notes.append(&mut expansion.notes);
         for target in &mut expansion.targets {
             target.identify(|path| standard_name(*entries.get(path)?));
+        }
+        for (copy, text) in expansion.copies {
+            self.contents.extend(text.map(|text| (copy.path.clone(), text.into_bytes())));
+            self.copies.push(copy);
         }
         self.targets = expansion.targets;
         self.facts = expansion.facts;

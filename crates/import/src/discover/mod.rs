@@ -5,7 +5,7 @@ mod containers;
 mod recognise;
 mod select;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
@@ -14,14 +14,18 @@ pub use recognise::is_scenario;
 use select::Candidate;
 
 use crate::containers::{ContainerFacts, ContainerFile, Target};
-use crate::coverage::UnassessedService;
+use crate::copies::{self, CheckedCopy, FileCopy};
+use crate::coverage::{Coverage, UnassessedService};
 use crate::display::{file_name, name_list, one_line};
-use crate::flags::HOSTS;
+use crate::flags::{HOSTS, INVENTORY};
+use crate::inventory::Contradiction;
 use crate::pasting::{Recorder, Snapshot};
 use crate::{FileFlag, Imported, Importer, Inputs, text};
 
 /// Separates an archive's path from an entry's, as in `conf.zip!/hdfs-site.xml`.
 pub const ARCHIVE_SEPARATOR: &str = "!/";
+/// What a reader returns for a symbolic link whose target does not exist.
+pub const BROKEN_LINK: &str = "a broken symbolic link";
 /// The limit on the entries of a folder tree or an archive.
 pub const ENTRIES_MAX: usize = 10_000;
 /// The limit on the bytes read from a folder tree or unpacked from an archive.
@@ -54,8 +58,35 @@ pub struct PathImport {
     /// The containers and resources that supply settings.
     pub(crate) targets: Vec<Target>,
     pub skipped: Vec<SkippedFile>,
-    pub(crate) coverage: crate::Coverage,
+    pub(crate) coverage: Coverage,
     pub(crate) files: Snapshot,
+    pub(crate) copies: Vec<CheckedCopy>,
+    /// The contradictions in `coverage` that concern copies.
+    pub(crate) copy_contradictions: Vec<Contradiction>,
+    /// Those among them whose copy could not be imported.
+    pub(crate) unread_copies: Vec<Contradiction>,
+}
+
+impl PathImport {
+    pub(crate) fn new(
+        (imported, used, coverage): (Imported, Vec<String>, Coverage),
+        files: Snapshot,
+        targets: Vec<Target>,
+        skipped: Vec<SkippedFile>,
+    ) -> PathImport {
+        let (copies, copy_contradictions, unread_copies) = Default::default();
+        PathImport {
+            imported,
+            used,
+            targets,
+            skipped,
+            coverage,
+            files,
+            copies,
+            copy_contradictions,
+            unread_copies,
+        }
+    }
 }
 
 /// Imports the files that are recognised in `paths`, followed by those in `flagged`.
@@ -76,9 +107,50 @@ pub fn import_paths(
     for path in paths {
         candidates.extend(discovery.search(path, reader)?);
     }
-    discovery.import_with_containers(&candidates, flagged, reader, |discovery, candidates| {
-        import_found(discovery, candidates, importers, paths, flagged, reader, vocabulary)
+    import_without_strays(&discovery, &candidates, |discovery, candidates| {
+        discovery.import_with_containers(candidates, flagged, reader, |discovery, candidates| {
+            import_found(discovery, candidates, importers, paths, flagged, reader, vocabulary)
+        })
     })
+}
+
+/// Leaves out each file that only looks like configuration, such as a note with an example, if it
+/// would remove servers that the other files state.
+fn import_without_strays(
+    discovery: &Discovery,
+    candidates: &[Candidate],
+    import: impl Fn(Discovery, &[Candidate]) -> Result<PathImport, Diagnostic>,
+) -> Result<PathImport, Diagnostic> {
+    /// Each costs an import.
+    const DOUBTFUL_MAX: usize = 16;
+    let import_without = |strays: &BTreeSet<&String>| {
+        let mut discovery = discovery.clone();
+        let reason = "its name is not that of a configuration file, and the other files disagree";
+        for path in strays {
+            discovery.skip(path, reason);
+            discovery.notes.push(format!("{path}: skipped, because {reason}"));
+        }
+        let others = candidates.iter().filter(|file| !strays.contains(&file.path));
+        import(discovery, &Vec::from_iter(others.cloned()))
+    };
+    let doubtful = candidates.iter().filter(|file| !file.is_given && recognise::is_doubtful(file));
+    let mut strays = BTreeSet::from_iter(doubtful.map(|file| &file.path));
+    let all = import_without(&BTreeSet::new())?;
+    let Some(Ok(mut result)) = (!strays.is_empty()).then(|| import_without(&strays)) else {
+        return Ok(all);
+    };
+    let certain = result.coverage.inventory.clone();
+    if all.coverage.inventory.includes(&certain) {
+        return Ok(all);
+    }
+    for path in strays.clone().into_iter().take(DOUBTFUL_MAX) {
+        strays.remove(path);
+        match import_without(&strays) {
+            Ok(more) if more.coverage.inventory.includes(&certain) => result = more,
+            _ => strays.extend([path]),
+        }
+    }
+    Ok(result)
 }
 
 /// Imports the files that are selected from `candidates`.
@@ -93,7 +165,7 @@ fn import_found(
 ) -> Result<PathImport, Diagnostic> {
     let mut inputs = flagged.without_files();
     inputs.containers = std::mem::take(&mut discovery.facts);
-    for flag in importers.iter().flat_map(|importer| importer.flags).chain([&HOSTS]) {
+    for flag in importers.iter().flat_map(|importer| importer.flags).chain([&HOSTS, &INVENTORY]) {
         for path in discovery.select(*flag, candidates, &flagged.paths(flag))? {
             inputs.add(flag.name, path);
         }
@@ -104,19 +176,27 @@ fn import_found(
     if let Some(path) = paths.first().filter(|_| inputs.files().next().is_none()) {
         return Err(discovery.nothing_found(path));
     }
-    let Discovery { contents, mut skipped, notes, targets, unassessed, .. } = discovery;
+    let Discovery { contents, mut skipped, notes, targets, unassessed, copies, .. } = discovery;
     inputs.notes = notes;
     let found = Found { contents, reader };
     let others = skipped.iter().filter(|file| file.reason == recognise::UNRELATED);
     inputs.unassessed = crate::unassessed::in_files(others.map(|file| &*file.path), &found);
-    let recorder = Recorder::new(&found);
     inputs.unassessed.extend(unassessed);
-    let (imported, used, coverage) =
-        crate::import_listing_files(importers, &inputs, &recorder, vocabulary)?;
-    skipped.retain(|file| !used.contains(&file.path));
     // The files that might have mattered come first.
     skipped.sort_by_key(|file| file.reason == recognise::UNRELATED);
-    Ok(PathImport { imported, used, targets, skipped, coverage, files: recorder.finish(inputs) })
+    let import = |inputs: Inputs| {
+        let recorder = Recorder::new(&found);
+        let result = crate::import_listing_files(importers, &inputs, &recorder, vocabulary)?;
+        Ok(PathImport::new(result, recorder.finish(inputs), targets.clone(), Vec::new()))
+    };
+    let main = import(inputs.clone())?;
+    skipped.retain(|file| !main.used.contains(&file.path));
+    Ok(copies::import_copies(
+        PathImport { skipped, ..main },
+        (&inputs, &copies),
+        import,
+        vocabulary,
+    ))
 }
 
 #[derive(Clone, Default)]
@@ -131,6 +211,7 @@ struct Discovery {
     facts: ContainerFacts,
     unassessed: Vec<UnassessedService>,
     targets: Vec<Target>,
+    copies: Vec<FileCopy>,
 }
 
 impl Discovery {
@@ -203,6 +284,15 @@ impl Discovery {
     ) -> Result<Option<Candidate>, Diagnostic> {
         let is_needed = recognise::by_name(path).is_some();
         let reason = match bytes {
+            Err(reason) if is_needed && reason == BROKEN_LINK => {
+                self.notes.push(format!("{path}: skipped, because it is {reason}"));
+                self.unassessed.push(crate::unassessed::service(
+                    &format!("file {path}"),
+                    path,
+                    None,
+                ));
+                reason.clone()
+            }
             Err(reason) if is_needed => return Err(Diagnostic::of_file(path, reason)),
             Err(reason) => reason.clone(),
             Ok(_) if !is_given && recognise::has_other_extension(path) => {

@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::SourcePos;
 
+use super::select::Candidate;
 use crate::cluster::RPC;
 use crate::display::file_name;
 use crate::environment::property_lines;
 use crate::flags::{
     BACKUP_MASTERS, CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_RBF_SITE,
-    HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF,
-    PATRONI_YML, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG,
+    HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, INVENTORY, KEEPALIVED_CONF, MY_CNF,
+    ORCHESTRATOR_CONF, PATRONI_YML, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG,
 };
 use crate::inputs::FileFlag;
 use crate::krb5::KRB5_CONF;
@@ -22,11 +23,12 @@ use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
 use crate::kubernetes_secrets::{self, defines_secret};
 use crate::xml::{self, Property};
 use crate::{
-    conf_page, elasticsearch, exports, haproxy, host_files, impala_defaults, json, signatures,
-    stack, text, zoo_cfg,
+    conf_page, elasticsearch, exports, haproxy, host_files, impala_defaults, inventory, json,
+    signatures, stack, text, zoo_cfg,
 };
 
-pub(super) const STANDARD_NAMES: [(&str, FileFlag); 21] = [
+pub(super) const STANDARD_NAMES: [(&str, FileFlag); 22] = [
+    (inventory::FILE_NAME, INVENTORY),
     ("core-site.xml", CORE_SITE),
     ("hdfs-site.xml", HDFS_SITE),
     ("hdfs-rbf-site.xml", HDFS_RBF_SITE),
@@ -75,7 +77,16 @@ pub(super) fn by_name(path: &str) -> Option<FileFlag> {
 }
 
 pub(super) fn has_other_extension(path: &str) -> bool {
-    path.rsplit_once('.').is_some_and(|(_, extension)| OTHER_EXTENSIONS.contains(&extension))
+    let extension = path.rsplit_once('.').map(|(_, extension)| extension);
+    extension.is_some_and(|it| OTHER_EXTENSIONS.contains(&it)) && by_name(path).is_none()
+}
+
+/// Whether only its content suggests that a file is configuration, of a kind that lists servers.
+pub(super) fn is_doubtful(file: &Candidate) -> bool {
+    const EXTENSIONS: [&str; 8] =
+        ["cfg", "cnf", "conf", "json", "properties", "xml", "yaml", "yml"];
+    let extension = file_name(&file.path).rsplit_once('.').map_or("", |(_, extension)| extension);
+    by_name(&file.path).is_none() && !EXTENSIONS.contains(&extension) && file.flag != HOSTS
 }
 
 /// Whether a word in the file's name is one of `words`, or its plural.
@@ -103,6 +114,9 @@ pub(super) fn inactive_reason(path: &str) -> Option<&'static str> {
 /// Whether the file is a scenario of hadr's own.
 pub fn is_scenario(path: &str, bytes: &[u8]) -> bool {
     const KEYS: [&str; 3] = ["topology", "include", "fault"];
+    if by_name(path) == Some(INVENTORY) {
+        return false;
+    }
     if path.ends_with(".toml") || text::JSON_BYTES_MAX < bytes.len() {
         return path.ends_with(".toml");
     }
@@ -176,7 +190,7 @@ fn json_kind(path: &str, text: &str, is_given: bool) -> Option<FileFlag> {
 }
 
 /// The settings in a site file. For a malformed file, only their names.
-fn properties(text: &str) -> Vec<Property> {
+pub(super) fn properties(text: &str) -> Vec<Property> {
     let parsed = match text::is_json(text) {
         true => Ok(conf_page::read_json(0, text).unwrap_or_default()),
         false => xml::parse(0, text).map(xml::properties),

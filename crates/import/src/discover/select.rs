@@ -1,22 +1,30 @@
 //! Chooses among several files of one kind.
 //!
 //! Folders hold backups, client copies and other hosts' files. Merging those would produce a
-//! configuration that no host has.
+//! configuration that no host has, so one is simulated and the others become [`FileCopy`]s.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
 use super::Discovery;
-use super::recognise::{by_name, cluster_identity, inactive_reason};
+use super::recognise::{by_name, cluster_identity, inactive_reason, properties};
 use crate::cluster::SHARED_EDITS;
+use crate::copies::{FileCopy, Usage};
 use crate::display::file_name;
 use crate::flags::{
-    CLUSTER_EXPORT, ENV_FILE, HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML,
+    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, INVENTORY,
+    MY_CNF, PATRONI_YML, REGIONSERVERS, WORKERS,
 };
+use crate::host_files::{is_loopback, read_workers};
 use crate::inputs::FileFlag;
 use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
+use crate::{templates, text};
 
 /// Kinds of which a cluster has several different files.
-const COMBINED: [FileFlag; 10] = [
+const COMBINED: [FileFlag; 11] = [
+    INVENTORY,
     CLUSTER_EXPORT,
     ENV_FILE,
     HOSTS,
@@ -55,10 +63,36 @@ pub(super) fn main_folder(files: &[Candidate]) -> Option<&str> {
             lacks(SHARED_EDITS),
             lacks("dfs."),
             file.path.matches('/').count(),
-            file.path.len(),
+            Reverse(file.text.len()),
+            // The content decides before the path, so that renaming a folder changes nothing.
+            file.text.clone(),
         )
     };
     sites.min_by_key(rank).map(Candidate::folder)
+}
+
+/// Why the content shows that a file is not a host's own configuration, if it does.
+pub(super) fn inactive_content(file: &Candidate) -> Option<&'static str> {
+    let is_default_list = || read_workers(0, &file.text).iter().all(|(host, _)| is_loopback(host));
+    if text::is_xml(&file.text) && properties(&file.text).is_empty() && !file.text.contains("href")
+    {
+        Some("no settings that hadr reads")
+    } else if [WORKERS, REGIONSERVERS].contains(&file.flag) && is_default_list() {
+        Some("the default list, which names no host")
+    } else {
+        file.text.lines().find_map(templates::find).map(|_| "an unrendered template")
+    }
+}
+
+/// Whether a key that a copy lacks has its default on that host. A worker's or a client's site file
+/// lacks the keys of other daemons, which says nothing about them.
+fn is_complete(file: &Candidate, all: &[Candidate]) -> bool {
+    let lists_namenodes =
+        |other: &Candidate| other.flag == HDFS_SITE && other.text.contains("dfs.ha.namenodes.");
+    let is_for_hdfs = [CORE_SITE, HDFS_SITE].contains(&file.flag);
+    !text::is_xml(&file.text)
+        || !file.flag.is_repeatable
+        || is_for_hdfs && all.iter().any(|it| it.folder() == file.folder() && lists_namenodes(it))
 }
 
 impl Discovery {
@@ -96,8 +130,10 @@ impl Discovery {
         if !COMBINED.contains(&flag) {
             match given.iter().find(|path| !flag.is_repeatable || by_name(path).is_some()) {
                 Some(path) => self.drop_if(&mut files, |_| Some(format!("{path} is used instead"))),
-                None => self.drop_other_copies(&mut files, main_folder(all))?,
+                None => self.drop_other_copies(&mut files, all)?,
             }
+        } else if [MY_CNF, PATRONI_YML, IMPALA_FLAGS].contains(&flag) {
+            self.add_reordered_copies(flag, all);
         }
         if let [first, second, ..] = given[..]
             && !flag.is_repeatable
@@ -111,18 +147,21 @@ impl Discovery {
     fn drop_other_copies(
         &mut self,
         files: &mut Vec<&Candidate>,
-        main_folder: Option<&str>,
+        all: &[Candidate],
     ) -> Result<(), Diagnostic> {
         if files.len() < 2 {
             return Ok(());
         }
+        let main_folder = main_folder(all);
         let identity = |file: &Candidate| cluster_identity(file.flag, &file.text);
         let is_standard = |file: &Candidate| by_name(&file.path).is_some();
         let rank = |file: &&Candidate| {
             let is_client = file.flag == HIVE_SITE && !file.text.contains("ConnectionURL");
             let is_elsewhere = Some(file.folder()) != main_folder;
             let is_outdated = file_name(&file.path) == "slaves";
-            (!is_standard(file), identity(file).is_empty(), is_client, is_elsewhere, is_outdated)
+            let is_unfinished = inactive_content(file).is_some();
+            let kind = (!is_standard(file), is_unfinished, identity(file).is_empty(), is_client);
+            (kind, is_elsewhere, is_outdated, Reverse(file.text.len()), file.text.clone())
         };
         let best = files.iter().copied().min_by_key(rank).expect("there are two");
         let (own, used) = (identity(best), format!("{} is used instead", best.path));
@@ -140,13 +179,49 @@ impl Discovery {
         let is_used = |file: &Candidate| {
             file.path == best.path || best.flag.is_repeatable && file.folder() == best.folder()
         };
-        for file in files.iter().filter(|file| !is_used(file) && file.text != best.text) {
-            self.notes.push(format!("{}: this copy differs and is not checked; {used}", file.path));
-            let name = format!("other versions of {}", file_name(&best.path));
-            self.unassessed.push(crate::unassessed::service(&name, &file.path, None));
+        let own_name = file_name(&best.path);
+        let mut seen = BTreeSet::from([&best.text]);
+        for file in files.extract_if(.., |file| !is_used(file)) {
+            let is_outdated = file_name(&file.path) == "slaves" && own_name == "workers";
+            let reason = match inactive_content(file) {
+                Some(reason) => reason.to_string(),
+                None if is_outdated => used.clone(),
+                None if !seen.insert(&file.text) => "the same as another copy".to_string(),
+                None => {
+                    let usage = match is_complete(file, all) {
+                        true => Usage::Instead(best.path.clone()),
+                        false => Usage::Last,
+                    };
+                    self.add_copy(file, usage);
+                    format!("a copy that is only checked; {} is simulated", best.path)
+                }
+            };
+            self.skip(&file.path, &reason);
         }
-        self.drop_if(files, |file| (!is_used(file)).then(|| used.clone()));
         Ok(())
+    }
+
+    pub(super) fn add_copy(&mut self, file: &Candidate, usage: Usage) {
+        // A host's site files belong together.
+        let owner = if text::is_xml(&file.text) { file.folder() } else { &file.path }.to_string();
+        self.copies.push(FileCopy { flag: file.flag, path: file.path.clone(), usage, owner });
+    }
+
+    /// These files are all read, but where they disagree, only one is simulated. Each host's file
+    /// therefore gets a turn to take precedence.
+    fn add_reordered_copies(&mut self, flag: FileFlag, all: &[Candidate]) {
+        let is_active = |file: &&Candidate| inactive_reason(&file.path).is_none();
+        let files = Vec::from_iter(all.iter().filter(|file| file.flag == flag).filter(is_active));
+        for file in &files {
+            let is_rival = |other: &&Candidate| {
+                other.text != file.text && file_name(&other.path) == file_name(&file.path)
+            };
+            if flag == PATRONI_YML && 1 < files.len() {
+                self.add_copy(file, Usage::First);
+            } else if files.iter().any(is_rival) {
+                self.add_copy(file, Usage::Last);
+            }
+        }
     }
 
     fn drop_if(

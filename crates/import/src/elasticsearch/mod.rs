@@ -11,10 +11,11 @@ use file::{NodeFile, holds_data, items};
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError};
 use topology::{HOST_KEYS, IDENTITY_KEYS, Node, Topology};
 
-use crate::cluster::{Cluster, ImportedProcess};
+use crate::cluster::ImportedProcess;
 use crate::coverage::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
 use crate::importer::{Draft, Importer, SourceFile};
 use crate::inputs::FileFlag;
+use crate::inventory::Need;
 use crate::options::Line;
 
 pub(crate) const NODE_FILE: FileFlag =
@@ -24,6 +25,7 @@ pub(crate) const NODE_FILE: FileFlag =
 pub const ELASTICSEARCH_IMPORTER: Importer = Importer::new(&[NODE_FILE], read);
 
 /// The key family, and the role of nodes.
+const PROCESS_PREFIX: &str = "es";
 const FAMILY: &str = "elasticsearch";
 const ROLES: &str = "node.roles";
 const SEEDS: &str = "discovery.seed_hosts";
@@ -40,7 +42,12 @@ fn read(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {
 }
 
 fn process_name(index: usize) -> String {
-    format!("es{}", index + 1)
+    format!("{PROCESS_PREFIX}{}", index + 1)
+}
+
+/// The name to which a node's own settings are restricted. A template's is not that of a process.
+fn node_name(node: &Node<'_>, index: usize) -> String {
+    if node.gap.is_some() { format!("(template {index})") } else { process_name(index) }
 }
 
 /// The keys of an attribute's value and of its forced values.
@@ -65,23 +72,26 @@ fn add_cluster(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), Spanne
         return Err(SpannedError::at(place, "every master-eligible node is voting_only")
             .hint("remove that role from at least two nodes"));
     }
+    let seeds = files[0].get(SEEDS).map_or(start, |line| line.place);
     for (index, node) in nodes.iter().enumerate() {
-        let name = process_name(index);
-        let host = node.host(&draft.table).unwrap_or_else(|| format!("unknown-{name}"));
-        let add = if node.is_guessed() { Cluster::assume } else { Cluster::run };
-        add(
-            &mut draft.cluster,
-            &host,
-            ImportedProcess { role: FAMILY, name: Some(name), group: None },
-        );
+        let (name, facts) = (node_name(node, index), &mut draft.cluster.facts);
+        let place = if node.is_assumed { seeds } else { node.file.start };
+        let process = ImportedProcess { role: FAMILY, name: Some(name.clone()), group: None };
+        match (node.gap, node.host(&draft.table)) {
+            (Some((gap, known)), _) => facts.need(Need {
+                known: Some(known),
+                prefix: Some(PROCESS_PREFIX.to_string()),
+                template: Some(name),
+                ..Need::new(FAMILY, gap, place)
+            }),
+            (None, Some(host)) => facts.state(&host, process, place),
+            (None, None) => facts.state_unnamed(&format!("unknown-{name}"), process, place),
+        }
     }
-    if let assumed @ 1.. = nodes.iter().filter(|node| node.is_assumed).count() {
-        let note = format!(
-            "assuming {} Elasticsearch nodes, {assumed} of them without a file and with the same \
-             timeouts; pass each node's file to change this",
-            nodes.len()
-        );
-        draft.note(files[0].get(SEEDS).map_or(start, |line| line.place), &note);
+    if nodes.iter().any(|node| node.is_assumed) {
+        let note = "assuming the same timeouts on Elasticsearch nodes without a file; pass each \
+                    node's file to change this";
+        draft.note(seeds, note);
     }
     if let Some(line) = files.iter().find_map(zen_setting) {
         let note = "the results assume version 8; version 6 can elect two masters unless \
@@ -92,7 +102,8 @@ fn add_cluster(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), Spanne
     let attribute = zone_attribute(draft, &files, nodes)?;
     add_settings(draft, &topology, attribute);
     // With a primary on each data node, the loss of any of them is visible.
-    let shards = nodes.iter().filter(|node| holds_data(&node.roles)).count().min(32);
+    let data_nodes = nodes.iter().filter(|node| holds_data(&node.roles));
+    let shards = data_nodes.map(Node::weight).sum::<usize>().min(32);
     if files.iter().all(|file| file.get("index.number_of_shards").is_none()) {
         draft.add_setting(FAMILY, "index.number_of_shards", &shards.to_string(), start);
     }
@@ -174,7 +185,7 @@ fn settings_of(
     let value = |key| file.get(key).map(|line| line.value.clone());
     let is_aware = topology.nodes.iter().any(|node| node.file.awareness().is_some());
     let is_unknown = is_aware && (has_unknown_zone(node) || file.lines.contains_key(&own_zone));
-    let unknown = is_unknown.then(|| format!("unknown-{}", process_name(index)));
+    let unknown = is_unknown.then(|| format!("unknown-{}", node_name(node, index)));
     set(&zone, &own_zone, value(&own_zone).filter(|_| !node.is_assumed).or(unknown));
     set(&forced, &own_forced, value(&own_forced));
     for key in [SEEDS, INITIAL_MASTERS, AWARENESS, &own_zone, &own_forced] {
@@ -197,7 +208,7 @@ fn add_settings(draft: &mut Draft<'_>, topology: &Topology<'_>, attribute: &str)
             if all.iter().all(|other| other.get(key).is_some_and(|it| it.value == line.value)) {
                 lines.extend((index == 0).then(|| line.clone()));
             } else {
-                lines.push(Line { only: Some(process_name(index)), ..line.clone() });
+                lines.push(Line { only: Some(node_name(node, index)), ..line.clone() });
             }
         }
         for (key, line) in node.file.lines.iter().filter(|_| !node.is_assumed) {

@@ -10,13 +10,12 @@ use super::{INITIAL_MASTERS, SEEDS};
 use crate::host_files::{is_address, is_loopback};
 use crate::hosts::HostTable;
 use crate::importer::Draft;
+use crate::inventory::gaps::{self, Gap};
 use crate::options::Line;
 use crate::{host_and_port, same_host};
 
 /// The model's limit.
 const NODES_MAX: usize = 200;
-const MASTERS_ASSUMED: usize = 3;
-const DATA_NODES_ASSUMED: usize = 2;
 const OLD_SEEDS: &str = "discovery.zen.ping.unicast.hosts";
 const PROVIDERS: &str = "discovery.seed_providers";
 /// In order of precedence.
@@ -43,6 +42,8 @@ pub(super) struct Node<'a> {
     /// For an assumed node, the file whose settings it is given.
     pub(super) file: &'a NodeFile,
     pub(super) is_assumed: bool,
+    /// For a template of the nodes that no file mentions: their gap, and how many are known.
+    pub(super) gap: Option<(&'static Gap, usize)>,
     pub(super) roles: String,
     name: Option<String>,
     host: Option<String>,
@@ -111,6 +112,7 @@ impl<'a> Node<'a> {
         Node {
             file,
             is_assumed: true,
+            gap: None,
             roles: roles.to_string(),
             name: None,
             host: None,
@@ -127,9 +129,9 @@ impl<'a> Node<'a> {
         self.has_role("master") && !self.has_role("voting_only")
     }
 
-    /// Whether no file mentions this node.
-    pub(super) const fn is_guessed(&self) -> bool {
-        self.is_assumed && self.name.is_none() && self.host.is_none()
+    /// The number of nodes that this one stands for, unless the user states them.
+    pub(super) fn weight(&self) -> usize {
+        self.gap.map_or(1, |(gap, known)| gap.count - known)
     }
 
     fn is_called(&self, name: &str) -> bool {
@@ -308,16 +310,21 @@ impl<'a> Topology<'a> {
         }
     }
 
-    /// Adds the masters and data nodes that the files cannot reveal.
+    /// Adds templates for the masters and data nodes that the files cannot reveal.
     fn complete(&mut self, has_unlisted_masters: bool) {
-        if has_unlisted_masters || !self.nodes.iter().any(Node::is_electable) {
-            let known = self.nodes.iter().filter(|node| node.has_role("master")).count();
-            (known..MASTERS_ASSUMED).for_each(|_| _ = self.assume_master());
+        let masters = self.nodes.iter().filter(|node| node.has_role("master")).count();
+        let lacks_masters = has_unlisted_masters || !self.nodes.iter().any(Node::is_electable);
+        if lacks_masters && masters < gaps::ELASTICSEARCH_MASTERS.count {
+            let template = self.assume_master();
+            self.nodes[template].gap = Some((&gaps::ELASTICSEARCH_MASTERS, masters));
         }
         let data = Vec::from_iter(self.nodes.iter().filter(|node| holds_data(&node.roles)));
-        let (known, file) = (data.len(), data.first().unwrap_or(&&self.nodes[0]).file);
-        if known == 0 || self.nodes.iter().any(|node| node.is_assumed) {
-            self.nodes.extend((known..DATA_NODES_ASSUMED).map(|_| Node::assumed(file, "data")));
+        let known = data.iter().map(|node| node.weight()).sum();
+        let file = data.first().unwrap_or(&&self.nodes[0]).file;
+        let lacks_data = known == 0 || self.nodes.iter().any(|node| node.is_assumed);
+        if lacks_data && known < gaps::ELASTICSEARCH_DATA_NODES.count {
+            let gap = Some((&gaps::ELASTICSEARCH_DATA_NODES, known));
+            self.nodes.push(Node { gap, ..Node::assumed(file, "data") });
         }
     }
 

@@ -115,7 +115,7 @@ pub(super) fn read(
     take("IMPALA", None).map_or(Ok(()), |service| generator.impala(&service))?;
     take("YARN", None).map_or(Ok(()), |service| generator.yarn(&service, &servers))?;
     take("HBASE", None).map_or(Ok(()), |service| generator.hbase(&service, &servers))?;
-    take("KAFKA", None).map_or(Ok(()), |service| generator.kafka(&service, &servers))?;
+    take("KAFKA", None).map_or(Ok(()), |service| generator.kafka(&service, &servers, cluster))?;
     for service in items(cluster, "services") {
         match left.iter().any(|other| other.place == service.place) {
             true => generator.leave_out(service),

@@ -2,6 +2,7 @@
 
 use hadr_hms::service_keys::DISCOVERY;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_scenario::syntax::tree::Node;
 
 use super::Settings;
 use super::cloudera::{Generator, connect_string};
@@ -23,6 +24,10 @@ const KAFKA_KEYS: [&str; 6] = [
     "transaction.state.log.replication.factor",
     "transaction.state.log.min.isr",
 ];
+
+/// The defaults in Cloudera's service descriptor for CDH 5 and 6, which predate Kafka 2.5.
+const CDH_KAFKA_DEFAULTS: [(&str, &str); 2] =
+    [("zookeeper.session.timeout.ms", "6000"), ("replica.lag.time.max.ms", "10000")];
 
 fn hosts(roles: &[Role<'_>]) -> Vec<(String, SourcePos)> {
     roles.iter().map(|role| (role.host.to_string(), role.place)).collect()
@@ -122,6 +127,7 @@ impl Generator<'_> {
         &mut self,
         service: &Service<'_>,
         ensemble: &[Role<'_>],
+        cluster: &Node,
     ) -> Result<(), SpannedError> {
         let brokers = service.roles("KAFKA_BROKER")?;
         if brokers.is_empty() || ensemble.is_empty() || !service.roles("KRAFT")?.is_empty() {
@@ -129,8 +135,13 @@ impl Generator<'_> {
             return Ok(());
         }
         self.export.note_broker_sample(brokers.len(), service.node.place);
+        let release = [text(cluster, "fullVersion"), text(cluster, "version")];
+        let is_cdh = release.iter().any(|it| it.trim_start_matches("CDH").starts_with(['5', '6']));
         for broker in brokers.iter().take(BROKERS_MAX) {
             let mut file = self.broker_settings(broker);
+            for (key, value) in CDH_KAFKA_DEFAULTS.into_iter().filter(|_| is_cdh) {
+                file.set_default(key, value, service.node.place);
+            }
             file.set_default("zookeeper.connect", &connect_string(ensemble), service.node.place);
             file.set_default("log.dirs", "/var/local/kafka/data", service.node.place);
             let (host, place) = (broker.host.to_string(), broker.place);

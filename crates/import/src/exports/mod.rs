@@ -14,10 +14,11 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 use hadr_scenario::vocabulary::Vocabulary;
 
-use crate::coverage::Installed;
+use crate::coverage::Manager;
 use crate::datanodes::TOPOLOGY_SCRIPT;
 use crate::host_files::HostRow;
 use crate::importer::SourceFile;
+use crate::inventory::Installed;
 use crate::kafka::{BROKERS_MAX, ExportedBroker};
 use crate::options::Line;
 use crate::xml::Property;
@@ -53,6 +54,7 @@ impl Settings {
 /// The contents of an export.
 #[derive(Default)]
 pub(crate) struct Export {
+    pub(crate) manager: Option<Manager>,
     pub(crate) core_site: Settings,
     pub(crate) hdfs_site: Settings,
     pub(crate) hive_site: Settings,
@@ -158,6 +160,8 @@ pub(crate) fn read(
             ));
         }
     };
+    let is_blueprint = documents[0].get("host_groups").is_some();
+    export.manager = Some(if is_blueprint { Manager::Ambari } else { Manager::Cloudera });
     export.add_managed_defaults(documents[0].place);
     Ok(export)
 }

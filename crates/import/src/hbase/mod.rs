@@ -2,6 +2,8 @@
 
 mod topology;
 
+pub(crate) use topology::add_regions;
+
 use std::collections::BTreeSet;
 
 use hadr_core::engine::config::Key;

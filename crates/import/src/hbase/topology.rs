@@ -1,15 +1,16 @@
-//! Places HBase's daemons, and assumes the parts of HDFS and ZooKeeper that the files omit.
+//! Places HBase's daemons, and states what it needs of HDFS and ZooKeeper.
 
 use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::SpannedError;
 
 use super::{FAMILY, HBase, Hosts, REGION_SERVER};
-use crate::cluster::{Cluster, ImportedProcess, NAMENODE, PLACEHOLDER_COUNT, ZOOKEEPER};
+use crate::cluster::{ImportedProcess, NAMENODE, ZOOKEEPER};
 use crate::datanodes::DATANODE;
 use crate::host_and_port;
 use crate::host_files::is_loopback;
 use crate::importer::Draft;
+use crate::inventory::{Need, gaps};
 use crate::shared_ensemble::{ConnectString, connect};
 use crate::yarn::bounded_list;
 
@@ -17,20 +18,14 @@ const MASTER: &str = "hbase-master";
 const QUORUM: &str = "hbase.zookeeper.quorum";
 /// The number of daemons of each role that are simulated. More would not change a failover.
 const DAEMONS_MAX: usize = 12;
-/// Enough to replace a failed member of a pipeline.
-const DATANODES_ASSUMED: u32 = 5;
-
-fn placeholders(prefix: &str, count: u32) -> Vec<String> {
-    (1..=count).map(|number| format!("unknown-{prefix}{number}")).collect()
-}
 
 /// The distinct hosts of a list, without `localhost`.
-fn resolve(hosts: &Hosts, draft: &Draft<'_>) -> Result<Vec<String>, SpannedError> {
+fn resolve(hosts: &Hosts, draft: &Draft<'_>) -> Result<Hosts, SpannedError> {
     let named = hosts.iter().filter(|(name, _)| !is_loopback(name));
-    let mut hosts: Vec<_> =
-        named.map(|(name, at)| draft.table.host(name, *at)).collect::<Result<_, _>>()?;
+    let named = named.map(|(name, at)| Ok((draft.table.host(name, *at)?, *at)));
+    let mut hosts = named.collect::<Result<Hosts, SpannedError>>()?;
     let mut seen = BTreeSet::new();
-    hosts.retain(|host| seen.insert(host.clone()));
+    hosts.retain(|(host, _)| seen.insert(host.clone()));
     Ok(hosts)
 }
 
@@ -50,33 +45,54 @@ fn addresses(hbase: &mut HBase, key: &str) -> Result<Hosts, SpannedError> {
 }
 
 pub(super) fn place(hbase: &mut HBase, draft: &mut Draft<'_>) -> Result<(), SpannedError> {
-    let (masters, servers) = (masters(hbase, draft)?, servers(hbase, draft)?);
-    let lists_masters = hbase.backup_masters.is_some() || !masters[0].starts_with("unknown-");
-    let lists_servers = !resolve(hbase.servers.as_ref().unwrap_or(&Vec::new()), draft)?.is_empty();
-    let known = servers.iter().filter(|host| !host.starts_with("unknown-")).count();
     let group = add_hdfs(hbase, draft);
-    for (role, hosts, is_listed) in
-        [(MASTER, masters, lists_masters), (REGION_SERVER, servers, lists_servers)]
-    {
-        let sample = hosts.iter().step_by(hosts.len().div_ceil(DAEMONS_MAX));
-        if sample.len() < hosts.len() {
-            let note = format!("simulating {role} on {} of {} hosts", sample.len(), hosts.len());
-            draft.note(hbase.first, &note);
+    let process = |role| ImportedProcess { role, name: None, group: group.clone() };
+    let first = hbase.first;
+    let need = |role, gap| Need { group: group.clone(), ..Need::new(role, gap, first) };
+
+    let mut masters = [addresses(hbase, "hbase.masters")?, hbase.masters.clone()].concat();
+    // `start-hbase.sh` starts one Master on its own host, and one on each host in `backup-masters`.
+    if resolve(&masters, draft)?.is_empty() && hbase.backup_masters.is_some() {
+        draft.note(first, "assuming the first HBase Master has a host of its own");
+        draft.cluster.facts.state_unnamed("unknown-hmaster1", process(MASTER), first);
+    }
+    masters.extend(hbase.backup_masters.iter().flatten().cloned());
+    let masters = resolve(&masters, draft)?;
+    let servers = resolve(hbase.servers.as_ref().unwrap_or(&Vec::new()), draft)?;
+    for (role, hosts) in [(MASTER, &masters), (REGION_SERVER, &servers)] {
+        let step = hosts.len().div_ceil(DAEMONS_MAX);
+        if 1 < step {
+            let (some, all) = (hosts.len().div_ceil(step), hosts.len());
+            draft.note(first, &format!("simulating {role} on {some} of {all} hosts"));
         }
-        let add = if is_listed { Cluster::run } else { Cluster::assume };
-        for host in sample {
-            add(
-                &mut draft.cluster,
-                host,
-                ImportedProcess { role, name: None, group: group.clone() },
-            );
+        for (index, (host, at)) in hosts.iter().enumerate() {
+            match index % step {
+                0 => draft.cluster.facts.state(host, process(role), *at),
+                _ => draft.cluster.facts.state_unmodelled(role, (host, *at), gaps::SAMPLED),
+            }
         }
     }
-    scale_minimum(hbase, known, draft);
-    let regions = draft.cluster.count(REGION_SERVER).to_string();
-    draft.add_setting(FAMILY, "hadr.hbase.regions", &regions, hbase.first);
+    draft.cluster.facts.need(need(MASTER, &gaps::HBASE_MASTERS));
+    let gap = match servers.is_empty() && draft.cluster.count(DATANODE) != 0 {
+        true => &gaps::REGION_SERVERS_ON_DATANODES,
+        false => &gaps::REGION_SERVERS,
+    };
+    draft.cluster.facts.need(need(REGION_SERVER, gap));
+
+    scale_minimum(hbase, servers.len(), draft);
     draft.add_workload(REGION_SERVER);
     add_zookeeper(hbase, draft)
+}
+
+/// Gives each RegionServer a region, once their number is settled.
+pub(crate) fn add_regions(draft: &mut Draft<'_>) {
+    let lines = draft.settings.iter().filter(|(family, _)| *family == FAMILY);
+    let place = lines.flat_map(|(_, lines)| lines).map(|line| line.place).min();
+    let regions = draft.cluster.count(REGION_SERVER);
+    if 0 < regions && draft.cluster.workload_roles.contains(REGION_SERVER) {
+        let place = place.unwrap_or_default();
+        draft.add_setting(FAMILY, "hadr.hbase.regions", &regions.to_string(), place);
+    }
 }
 
 /// Lowers `mintostart` if it counts RegionServers that are not simulated. `known` is 0 if their
@@ -86,41 +102,11 @@ fn scale_minimum(hbase: &mut HBase, known: usize, draft: &mut Draft<'_>) {
     if let Some(set) =
         hbase.keys.properties.get_mut("hbase.master.wait.on.regionservers.mintostart")
         && let Ok(minimum @ 2..) = set.value.parse::<usize>()
-        && known != simulated
+        && (known == 0 || known != simulated)
     {
         set.value = minimum.saturating_mul(simulated).checked_div(known).unwrap_or(1).to_string();
         draft.note(set.place, &format!("using {} for the simulated RegionServers", set.value));
     }
-}
-
-/// `start-hbase.sh` starts one Master on its own host, and one on each host in `backup-masters`.
-fn masters(hbase: &mut HBase, draft: &mut Draft<'_>) -> Result<Vec<String>, SpannedError> {
-    let mut listed = [addresses(hbase, "hbase.masters")?, hbase.masters.clone()].concat();
-    let lists_all = !resolve(&listed, draft)?.is_empty();
-    listed.extend(hbase.backup_masters.iter().flatten().cloned());
-    let (unknown, note) = match &hbase.backup_masters {
-        _ if lists_all => return resolve(&listed, draft),
-        Some(_) => (1, "assuming the first HBase Master has a host of its own"),
-        None => (2, "assuming 2 HBase Masters; pass backup-masters, empty if there is only one"),
-    };
-    draft.note(hbase.first, note);
-    Ok([placeholders("hmaster", unknown), resolve(&listed, draft)?].concat())
-}
-
-fn servers(hbase: &HBase, draft: &mut Draft<'_>) -> Result<Vec<String>, SpannedError> {
-    let listed = resolve(hbase.servers.as_ref().unwrap_or(&Vec::new()), draft)?;
-    if !listed.is_empty() {
-        return Ok(listed);
-    }
-    let (hosts, assumed) = match Vec::from_iter(draft.cluster.hosts_of(DATANODE).cloned()) {
-        workers if !workers.is_empty() => (workers, "a RegionServer on each DataNode".to_string()),
-        _ => (placeholders("rs", PLACEHOLDER_COUNT), format!("{PLACEHOLDER_COUNT} RegionServers")),
-    };
-    draft.note(
-        hbase.first,
-        &format!("assuming {assumed}; list them in regionservers to change this"),
-    );
-    Ok(hosts)
 }
 
 /// Returns the nameservice that holds the WALs, if there are several.
@@ -142,28 +128,18 @@ fn add_hdfs(hbase: &mut HBase, draft: &mut Draft<'_>) -> Option<String> {
             draft.note(*place, "simulating this directory in the cluster's first HDFS nameservice");
         }
     }
-    if draft.cluster.count(NAMENODE) == 0 {
-        draft.note(hbase.first, "assuming HDFS has one NameNode; pass hdfs-site.xml");
-        draft.cluster.assume("unknown-nn", ImportedProcess::new(NAMENODE));
-    }
-    if draft.cluster.count(DATANODE) == 0 {
-        let note = format!("assuming {DATANODES_ASSUMED} DataNodes; pass workers to change this");
-        draft.note(hbase.first, &note);
-        for host in placeholders("dn", DATANODES_ASSUMED) {
-            draft.cluster.assume(&host, ImportedProcess::new(DATANODE));
-        }
+    draft.cluster.facts.lack(DATANODE, &gaps::SUPPORTING_DATANODES, hbase.first);
+    if !draft.cluster.facts.expects(NAMENODE) {
+        draft.cluster.facts.lack(NAMENODE, &gaps::SUPPORTING_NAMENODE, hbase.first);
     }
     group.filter(|_| 1 < groups.len()).cloned()
 }
 
 fn add_zookeeper(hbase: &mut HBase, draft: &mut Draft<'_>) -> Result<(), SpannedError> {
-    let mut hosts = resolve(&addresses(hbase, QUORUM)?, draft)?;
+    let hosts = resolve(&addresses(hbase, QUORUM)?, draft)?;
+    let hosts = Vec::from_iter(hosts.into_iter().map(|(host, _)| host));
     let (is_local, place) = (hosts.is_empty(), hbase.keys.place(QUORUM).unwrap_or(hbase.first));
-    if draft.cluster.count(ZOOKEEPER) == 0 {
-        if is_local {
-            draft.note(place, &format!("assuming {PLACEHOLDER_COUNT} ZooKeeper servers"));
-            hosts = placeholders("zk", PLACEHOLDER_COUNT);
-        }
+    if !draft.cluster.facts.expects(ZOOKEEPER) {
         // These apply only to an ensemble that HBase starts.
         for name in ["tickTime", "initLimit", "syncLimit", "maxSessionTimeout"] {
             let key = format!("hbase.zookeeper.property.{name}");

@@ -40,6 +40,7 @@ pub(crate) fn add(draft: &mut Draft<'_>, brokers: &[ExportedBroker]) -> Result<(
     let Some(first) = brokers.first() else { return Ok(()) };
     if !draft.inputs.paths(&SERVER).is_empty() {
         draft.note(first.place, "skipping these brokers; server.properties is used instead");
+        brokers.iter().for_each(|it| draft.cluster.facts.refer(BROKER, &it.host, first.place));
         return Ok(());
     }
     let pasted = draft.inputs.broker_fragment.as_ref().map_or_else(Vec::new, |text| {

@@ -4,12 +4,12 @@ use hadr_scenario::internal::SettingScope;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::properties::{Properties, check_type, invalid};
-use super::topology::BROKERS_ASSUMED;
 use super::{BROKER, CONTROLLER, FACTOR, FAMILY};
 use crate::addresses::is_port;
 use crate::cluster::{ImportedProcess, sanitize_name};
 use crate::hosts::NAMES_MAX;
 use crate::importer::{Draft, SourceFile};
+use crate::inventory::{Need, gaps};
 use crate::options::Line;
 use crate::{host_and_port, same_host};
 
@@ -141,26 +141,14 @@ fn bootstrap_hosts(
     Ok(hosts)
 }
 
-fn run(draft: &mut Draft<'_>, role: &'static str, alias: &str, name: String, host: Option<&str>) {
-    let placeholder = format!("unknown-{name}");
-    let process = ImportedProcess { role, name: Some(name), group: Some(sanitize_name(alias)) };
-    match host {
-        Some(host) => draft.cluster.run(host, process),
-        None => draft.cluster.assume(&placeholder, process),
-    }
-}
-
 /// The cluster that server files describe gets its alias. Every other one is assumed to be like it.
 fn add_clusters(draft: &mut Draft<'_>, clusters: &[(&str, Vec<String>)], at: SourcePos) {
-    let has_servers = 0 < draft.cluster.count(BROKER);
+    let has_servers = draft.cluster.facts.expects(BROKER);
     let is_described = |host: &String| draft.cluster.hosts_of(BROKER).any(|it| same_host(it, host));
     let matched = clusters.iter().position(|(_, hosts)| hosts.iter().any(is_described));
     let described = has_servers.then(|| clusters[matched.unwrap_or(0)].0);
     if let Some(alias) = described {
-        let processes = draft.cluster.hosts.iter_mut().flat_map(|(_, processes)| processes);
-        for process in processes.filter(|it| [BROKER, CONTROLLER].contains(&it.role)) {
-            process.group = Some(sanitize_name(alias));
-        }
+        draft.cluster.facts.set_group(&[BROKER, CONTROLLER], &sanitize_name(alias));
         let note = format!(
             "assuming the server files describe {alias}, and that the other clusters have the same \
              settings and use KRaft"
@@ -176,20 +164,25 @@ fn add_clusters(draft: &mut Draft<'_>, clusters: &[(&str, Vec<String>)], at: Sou
         draft.add_setting(FAMILY, "min.insync.replicas", "2", at);
     }
 
-    let size = draft.cluster.count(BROKER).max(BROKERS_ASSUMED);
+    let (at_least, facts) = (draft.cluster.count(BROKER), &mut draft.cluster.facts);
     for (alias, hosts) in clusters.iter().filter(|(alias, _)| Some(*alias) != described) {
-        let prefix = sanitize_name(alias);
-        for index in 0..hosts.len().max(size) {
-            let name = format!("{prefix}-broker{}", index + 1);
-            let host = hosts.get(index);
-            run(draft, BROKER, alias, name, host.map(String::as_str));
-            // Its settings are copied from another cluster, so its weaknesses are guesses too.
-            let guessed = host.filter(|_| has_servers).map(|host| (BROKER, host.clone()));
-            draft.cluster.guesses.servers.extend(guessed);
+        let group = Some(sanitize_name(alias));
+        let [brokers, controllers] =
+            ["broker", "kraft"].map(|role| format!("{}-{role}", sanitize_name(alias)));
+        for (number, host) in (1..).zip(hosts) {
+            let name = Some(format!("{brokers}{number}"));
+            facts.state(host, ImportedProcess { role: BROKER, name, group: group.clone() }, at);
+            if has_servers {
+                facts.doubt(BROKER, (host, at), "its settings are copied from another cluster");
+            }
         }
-        for number in 1..=BROKERS_ASSUMED {
-            run(draft, CONTROLLER, alias, format!("{prefix}-kraft{number}"), None);
-        }
+        let need = |role, gap, prefix| Need {
+            group: group.clone(),
+            prefix: Some(prefix),
+            ..Need::new(role, gap, at)
+        };
+        facts.need(Need { at_least, ..need(BROKER, &gaps::BROKERS, brokers) });
+        facts.need(need(CONTROLLER, &gaps::CONTROLLERS, controllers));
     }
 }
 
@@ -200,7 +193,10 @@ fn add_flow(
     flow: &Flow,
 ) -> Result<Vec<Line>, SpannedError> {
     let name = format!("mirror{}", draft.cluster.count(MIRROR) + 1);
-    run(draft, MIRROR, &flow.target, name.clone(), None);
+    let (host, group) = (format!("unknown-{name}"), Some(sanitize_name(&flow.target)));
+    let worker = ImportedProcess { role: MIRROR, name: Some(name.clone()), group };
+    draft.cluster.facts.state_unnamed(&host, worker, flow.place);
+    draft.cluster.facts.doubt(MIRROR, (&host, flow.place), "no file lists MirrorMaker's workers");
     let source = sanitize_name(&flow.source);
     if !draft.cluster.kafka_with_clients.contains(&source) {
         draft.cluster.kafka_with_clients.push(source.clone());
@@ -254,7 +250,7 @@ pub(super) fn add_mirrors(draft: &mut Draft<'_>, file: &SourceFile) -> Result<()
         return Ok(());
     }
     let flows = enabled_flows(draft, &file)?;
-    if flows.is_empty() && draft.cluster.hosts.is_empty() {
+    if flows.is_empty() && draft.cluster.facts.is_empty() {
         return Err(SpannedError::at(file.start, "this file enables no replication flow")
             .hint("add SOURCE->TARGET.enabled = true, with two aliases from clusters"));
     }
@@ -282,6 +278,7 @@ pub(super) fn add_mirrors(draft: &mut Draft<'_>, file: &SourceFile) -> Result<()
     for line in file.lines.iter().filter(|line| !applied.contains(&line.place)) {
         let mut line = line.clone();
         line.used = ["clusters", "connectCluster"].contains(&&*line.key)
+            || line.key.starts_with("connectors-differ.")
             || line.key.ends_with("bootstrap.servers");
         if modelled.contains_key(line.key.as_str()) {
             if flows.iter().all(|flow| !flow.spellings(&line.key).contains(&line.key)) {

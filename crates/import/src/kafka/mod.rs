@@ -15,11 +15,11 @@ use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use properties::{Properties, invalid};
 pub(crate) use properties::{is_mirror, is_producer, is_server, is_zookeeper_sample, names_quorum};
 use server::{Server, TOPOLOGY_KEYS};
-use topology::{BROKERS_ASSUMED, Node};
+use topology::Node;
 
-use crate::cluster::ImportedProcess;
 use crate::importer::{Draft, Importer, SourceFile};
 use crate::inputs::FileFlag;
+use crate::inventory::{Need, gaps};
 use crate::options::Line;
 
 pub(crate) const SERVER: FileFlag = FileFlag::repeatable(
@@ -39,6 +39,7 @@ const CLIENT_FAMILY: &str = "kafka-client";
 const BROKER: &str = "kafka-broker";
 const CONTROLLER: &str = "kafka-controller";
 const FACTOR: &str = "default.replication.factor";
+const USUAL_FACTOR: usize = 3;
 /// The largest replication factor that the model supports.
 const FACTOR_MAX: usize = 16;
 /// The modelled client keys that only consumers or admin clients have.
@@ -96,12 +97,31 @@ fn add_cluster(
     if let Some(line) = manual.filter(|line| line.value.eq_ignore_ascii_case("false"))
         && broker.file.get(FACTOR).is_none()
     {
-        let factor = draft.cluster.count(BROKER).min(BROKERS_ASSUMED);
+        let known = draft.cluster.count(BROKER);
+        let may_have_more =
+            known == 1 && !is_complete && !broker.is_local() && !broker.is_controller;
+        let factor = if may_have_more { USUAL_FACTOR } else { known.min(USUAL_FACTOR) };
         draft.note(line.place, &format!("assuming topics have a replication factor of {factor}"));
         draft.add_setting(FAMILY, FACTOR, &factor.to_string(), line.place);
     }
+    add_racks(draft, servers);
     add_settings(draft, servers, &nodes);
     Ok(())
+}
+
+/// Lets each `broker.rack` fail as a whole, if every broker names its host and one of the racks.
+fn add_racks(draft: &mut Draft<'_>, servers: &[Server]) {
+    let brokers = servers.iter().filter(|server| server.is_broker);
+    let racks = brokers.map(|server| {
+        let is_known =
+            |line: &&Line| !line.value.contains('$') && !line.value.starts_with("unknown-");
+        Some((server.host.as_deref()?, server.file.get("broker.rack").filter(is_known)?))
+    });
+    let Some(racks) = racks.collect::<Option<Vec<_>>>() else { return };
+    if racks.iter().any(|(host, line)| line.value != racks[0].1.value && *host != racks[0].0) {
+        let names = Vec::from_iter(racks.iter().map(|(host, line)| (*host, line.value.as_str())));
+        draft.table.adopt_racks(&names, racks[0].1.place);
+    }
 }
 
 /// A setting that all files share applies to the cluster, and any other to its own server.
@@ -171,7 +191,7 @@ fn add_producer(draft: &mut Draft<'_>, file: &SourceFile) -> Result<(), SpannedE
         draft.note(line.place, &note);
         line.key = format!("(producer) {}", line.key);
     }
-    if draft.cluster.count(BROKER) == 0 {
+    if !draft.cluster.facts.expects(BROKER) {
         assume_cluster(draft, file.start);
     }
     draft.settings.push((CLIENT_FAMILY, file.lines));
@@ -179,14 +199,12 @@ fn add_producer(draft: &mut Draft<'_>, file: &SourceFile) -> Result<(), SpannedE
 }
 
 fn assume_cluster(draft: &mut Draft<'_>, at: SourcePos) {
-    let note = "assuming 3 Kafka brokers with KRaft, 3 replicas and min.insync.replicas=2; pass \
-                server.properties to change this";
+    let note = "assuming KRaft, 3 replicas and min.insync.replicas=2; pass server.properties to \
+                change this";
     draft.note(at, note);
-    for role in [BROKER, CONTROLLER] {
-        for number in 1..=BROKERS_ASSUMED {
-            draft.cluster.assume(&format!("unknown-{role}{number}"), ImportedProcess::new(role));
-        }
-    }
+    let brokers = Need::new(BROKER, &gaps::BROKERS, at);
+    draft.cluster.facts.need(Need { at_least: USUAL_FACTOR, ..brokers });
+    draft.cluster.facts.lack(CONTROLLER, &gaps::CONTROLLERS, at);
     draft.add_setting(FAMILY, FACTOR, "3", at);
     draft.add_setting(FAMILY, "min.insync.replicas", "2", at);
 }

@@ -6,14 +6,11 @@ use super::server::Server;
 use super::{BROKER, CONTROLLER, FAMILY};
 use crate::cluster::ImportedProcess;
 use crate::importer::Draft;
+use crate::inventory::{Need, gaps};
 use crate::shared_ensemble::{ConnectString, connect};
 
-/// The number of brokers assumed when the files describe at most one.
-pub(super) const BROKERS_ASSUMED: usize = 3;
-/// The number of controllers assumed when the files show fewer and may omit some.
-const VOTERS_ASSUMED: usize = 3;
-
 pub(super) struct Node<'a> {
+    /// The name of its process, or that of the template for assumed ones.
     pub(super) name: String,
     /// The server whose settings the process has.
     pub(super) server: &'a Server,
@@ -56,6 +53,12 @@ pub(super) fn one_cluster(
         let reason =
             if foreign.is_some() { "a sample" } else { "a copy, since it has the same ID" };
         draft.note(server.file.start, &format!("skipped as {reason}; {used} is used instead"));
+        let role = if server.is_broker { BROKER } else { CONTROLLER };
+        let at = (server.host.as_deref().unwrap_or("localhost"), server.file.start);
+        match foreign {
+            Some(_) => draft.cluster.facts.state_unmodelled(role, at, "its file is a sample"),
+            None => draft.cluster.facts.refer(role, at.0, at.1),
+        }
     }
     kept.sort_by_key(|server| server.id);
     Ok(kept)
@@ -92,14 +95,16 @@ fn voters<'a>(servers: &'a [Server], controller: &'a Server) -> Vec<Voter<'a>> {
             None => voters.push(Voter { host: server.host.as_deref(), server: Some(server) }),
         }
     }
-    if !controller.is_local() {
-        voters.extend((voters.len()..VOTERS_ASSUMED).map(|_| Voter { host: None, server: None }));
-    }
     voters
 }
 
-/// Places the controllers and at least `replicas` brokers. `broker` configures assumed brokers.
-/// `is_complete` means that `servers` includes every broker.
+/// The start of the process names of a role.
+fn prefix(role: &str) -> &'static str {
+    if role == BROKER { "broker" } else { "kraft" }
+}
+
+/// States the controllers and brokers, and the need for at least `replicas` brokers, which
+/// `broker` configures. `is_complete` means that `servers` includes every broker.
 pub(super) fn place<'a>(
     draft: &mut Draft<'_>,
     servers: &'a [Server],
@@ -108,47 +113,54 @@ pub(super) fn place<'a>(
     is_complete: bool,
 ) -> Vec<Node<'a>> {
     let mut nodes = Vec::new();
-    let mut add = |draft: &mut Draft<'_>, role, host: Option<&str>, server, is_assumed: bool| {
-        let prefix = if role == BROKER { "broker" } else { "kraft" };
-        let name = format!("{prefix}{}", draft.cluster.count(role) + 1);
-        let process = ImportedProcess { role, name: Some(name.clone()), group: None };
-        match host {
-            Some(host) => draft.cluster.run(host, process),
-            None if is_assumed => draft.cluster.assume(&format!("unknown-{name}"), process),
-            None => draft.cluster.run(&format!("unknown-{name}"), process),
-        }
-        nodes.push(Node { name, server, is_assumed });
-    };
+    let mut add =
+        |draft: &mut Draft<'_>, role, host: Option<&str>, server: &'a Server, has_file| {
+            let name = format!("{}{}", prefix(role), draft.cluster.count(role) + 1);
+            let process = ImportedProcess { role, name: Some(name.clone()), group: None };
+            let place = if has_file { server.file.start } else { server.quorum_place };
+            match host {
+                Some(host) => draft.cluster.facts.state(host, process, place),
+                None => {
+                    draft.cluster.facts.state_unnamed(&format!("unknown-{name}"), process, place)
+                }
+            }
+            nodes.push(Node { name, server, is_assumed: !has_file });
+        };
     let controller = servers.iter().find(|server| server.is_controller).unwrap_or(broker);
     let voters = voters(servers, controller);
     for Voter { host, server: own } in &voters {
         let server = own.unwrap_or(controller);
-        add(draft, CONTROLLER, *host, server, own.is_none());
+        add(draft, CONTROLLER, *host, server, own.is_some());
         if server.is_controller && server.is_broker {
-            add(draft, BROKER, *host, server, own.is_none());
+            add(draft, BROKER, *host, server, own.is_some());
         }
     }
-    if voters.iter().any(|voter| voter.host.is_none() && voter.server.is_none()) {
-        let note = format!(
-            "assuming {VOTERS_ASSUMED} KRaft controllers, since bootstrap servers need not list \
-             every voter; pass each controller's file to change this"
-        );
-        draft.note(controller.quorum_place, &note);
-    }
     for server in servers.iter().filter(|server| !server.is_controller) {
-        add(draft, BROKER, server.host.as_deref(), server, false);
+        add(draft, BROKER, server.host.as_deref(), server, true);
     }
+    if nodes.iter().any(|node| node.is_assumed) {
+        let note = "assuming the same settings on servers without a file; pass each server's file \
+                    to change this";
+        draft.note(broker.quorum_place, note);
+    }
+
+    // Bootstrap servers need not list every voter.
+    let may_lack_voters = controller.has_dynamic_quorum() && !controller.is_local();
+    let lacks_combined = may_lack_voters && controller.is_controller && controller.is_broker;
     let known = draft.cluster.count(BROKER);
     let is_standalone = known == 1 && (broker.is_local() || broker.is_controller);
-    let is_complete = is_complete || 1 < known || is_standalone;
-    let total = replicas.max(if is_complete { known } else { BROKERS_ASSUMED });
-    (known..total).for_each(|_| add(draft, BROKER, None, broker, true));
-    if nodes.iter().any(|node| node.is_assumed) {
-        let note = format!(
-            "assuming {total} Kafka brokers, and the same settings on servers without a file; \
-             pass each server's file to change this"
-        );
-        draft.note(broker.quorum_place, &note);
+    let is_complete = !lacks_combined && (is_complete || 1 < known || is_standalone);
+    let broker_gap = if is_complete { &gaps::BROKERS_FOR_REPLICAS } else { &gaps::BROKERS };
+    let needs = [
+        may_lack_voters.then_some((CONTROLLER, &gaps::CONTROLLERS, controller, 0)),
+        Some((BROKER, broker_gap, broker, replicas)),
+    ];
+    for (role, gap, server, at_least) in needs.into_iter().flatten() {
+        let name = format!("({role})");
+        let (prefix, template) = (Some(prefix(role).to_string()), Some(name.clone()));
+        let need = Need::new(role, gap, server.quorum_place);
+        draft.cluster.facts.need(Need { at_least, prefix, template, ..need });
+        nodes.push(Node { name, server, is_assumed: true });
     }
     if !broker.is_kraft {
         let hosts = broker.quorum.iter().map(|member| member.host.clone()).collect();

@@ -1,13 +1,14 @@
 //! Places etcd and the control plane from the addresses in their flags. One host's files say little
-//! about the others, so each assumption gets a note.
+//! about the others.
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::files::Program;
 use super::{APISERVER, CONTROLLER_MANAGER, ETCD, KUBELET, SCHEDULER};
-use crate::cluster::{Cluster, ImportedProcess, PLACEHOLDER_COUNT};
+use crate::cluster::ImportedProcess;
 use crate::host_files::is_loopback;
 use crate::importer::Draft;
+use crate::inventory::{Need, gaps};
 use crate::options::Line;
 use crate::{host_and_port, same_host};
 
@@ -23,8 +24,6 @@ pub(super) const PORT: &str = "secure-port";
 pub(super) const ENDPOINT: &str = "controlPlaneEndpoint";
 pub(super) const NODE_NAME: &str = "nodeRegistration.name";
 const DEFAULT_PORT: &str = "6443";
-/// The start of the hosts of assumed members and API servers.
-const UNKNOWN: &str = "unknown-";
 const MEMBERS_MAX: usize = 99;
 
 pub(super) struct Placer<'a, 'b> {
@@ -38,54 +37,46 @@ fn items(flag: &Line) -> impl Iterator<Item = &str> {
     flag.value.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
-fn placeholders(prefix: &str) -> Vec<String> {
-    (1..=PLACEHOLDER_COUNT).map(|nth| format!("{prefix}{nth}")).collect()
-}
-
 impl<'a> Placer<'a, '_> {
     pub(super) fn place_all(&mut self) -> Result<(), SpannedError> {
-        let members = self.members()?;
+        let (members, is_complete) = self.members()?;
+        let listed = [(ETCD, MEMBERS), (APISERVER, SERVERS), (APISERVER, ADDRESS)];
+        let line = listed.iter().find_map(|(role, key)| self.flags(role, key).first().copied());
+        let (place, facts) =
+            (line.map_or(self.place, |it| it.place), &mut self.draft.cluster.facts);
         for (nth, host) in (1..).zip(&members) {
             let name = Some(format!("{ETCD}{nth}"));
-            self.add(host, ImportedProcess { name, ..ImportedProcess::new(ETCD) });
+            facts.state(host, ImportedProcess { name, ..ImportedProcess::new(ETCD) }, place);
+        }
+        if !is_complete {
+            let need = Need::new(ETCD, &gaps::ETCD_MEMBERS, place);
+            facts.need(Need { prefix: Some(ETCD.to_string()), ..need });
         }
         if self.programs.iter().all(|program| program.role == ETCD) {
             self.draft.add_workload(ETCD);
             return Ok(());
         }
-        let hosts = self.control_plane(&members)?;
-        [APISERVER, CONTROLLER_MANAGER, SCHEDULER]
-            .into_iter()
-            .for_each(|role| self.run(role, &hosts));
-        if let Some(host) = self.direct_endpoint(&hosts)? {
+
+        let is_stacked = self.add_api_servers(&members)?;
+        let stated = Vec::from_iter(self.draft.cluster.hosts_of(APISERVER).cloned());
+        let hosts = if is_stacked { members } else { stated };
+        let is_single = is_stacked && is_complete && hosts.iter().all(|host| *host == hosts[0]);
+        let direct = self.direct_endpoint(&hosts)?;
+        let (place, facts) = (self.place, &mut self.draft.cluster.facts);
+        match direct {
             // Without a load balancer, clients call the first API server.
-            self.draft.cluster.put_first(APISERVER, &host);
-        } else if 1 < hosts.len() {
-            self.draft.note(
-                self.place,
-                "assuming two load balancers with TCP checks in front of the API servers",
-            );
-            for host in &placeholders("api-balancer")[..2] {
-                self.draft.cluster.assume(host, ImportedProcess::new("kube-apiserver-proxy"));
-            }
+            Some(host) => facts.put_first(if is_stacked { ETCD } else { APISERVER }, &host),
+            None if is_single => {}
+            None => facts.lack("kube-apiserver-proxy", &gaps::API_BALANCERS, place),
         }
-        self.draft.note(self.place, "assuming three nodes, each with a web server in a pod");
-        [KUBELET, "kube-app"]
-            .into_iter()
-            .for_each(|role| self.run(role, &placeholders("kube-node")));
+        facts.lack(CONTROLLER_MANAGER, &gaps::CONTROL_PLANE, place);
+        facts.lack(SCHEDULER, &gaps::CONTROL_PLANE, place);
+        facts.lack(KUBELET, &gaps::KUBERNETES_NODES, place);
+        facts.lack("kube-app", &gaps::PODS, place);
         [APISERVER, SCHEDULER, "kube-app"]
             .into_iter()
             .for_each(|role| self.draft.add_workload(role));
         Ok(())
-    }
-
-    fn run(&mut self, role: &'static str, hosts: &[String]) {
-        hosts.iter().for_each(|host| self.add(host, ImportedProcess::new(role)));
-    }
-
-    fn add(&mut self, host: &str, process: ImportedProcess) {
-        let add = if host.starts_with(UNKNOWN) { Cluster::assume } else { Cluster::run };
-        add(&mut self.draft.cluster, host, process);
     }
 
     /// The API server's host, if kubeadm points clients at it rather than at a load balancer.
@@ -98,7 +89,8 @@ impl<'a> Placer<'a, '_> {
         let own = self.remote_hosts(&self.flags(APISERVER, ADDRESS))?;
         let first = own.iter().find(|host| hosts.contains(host)).or(hosts.first()).cloned();
         if endpoint.value.is_empty() {
-            return Ok(first);
+            // If no host is known, the first assumed one is called.
+            return Ok(Some(first.unwrap_or_default()));
         }
         let (name, port) = host_and_port(&endpoint.value);
         let ports = self.flags(APISERVER, PORT);
@@ -174,7 +166,8 @@ impl<'a> Placer<'a, '_> {
         Ok(hosts)
     }
 
-    fn members(&mut self) -> Result<Vec<String>, SpannedError> {
+    /// The hosts of the known members, and whether a file lists them all.
+    fn members(&mut self) -> Result<(Vec<String>, bool), SpannedError> {
         let (listed, used) =
             (self.listed_members()?, self.remote_hosts(&self.flags(APISERVER, SERVERS))?);
         let mut members = if listed.len() < used.len() { used } else { listed };
@@ -187,21 +180,21 @@ impl<'a> Placer<'a, '_> {
             members.push(self.host(items(own).next().unwrap_or_default(), own)?);
         }
         if members.is_empty() {
-            self.draft.note(self.place, "no file lists the etcd members; assuming three");
             // kubeadm runs a member beside each API server.
-            members = self.remote_hosts(&self.flags(APISERVER, ADDRESS))?;
-            members.extend(placeholders("unknown-etcd").into_iter().skip(members.len()));
-        } else if members.len() < 3 {
+            return Ok((self.remote_hosts(&self.flags(APISERVER, ADDRESS))?, false));
+        }
+        if members.len() < 3 {
             let place = self.flags(ETCD, MEMBERS).first().map_or(self.place, |flag| flag.place);
             self.draft.note(place, "if more etcd members have joined since, pass their files too");
         }
-        Ok(members)
+        Ok((members, true))
     }
 
-    /// Returns the hosts of the API servers, and sets the members that they use.
-    fn control_plane(&mut self, members: &[String]) -> Result<Vec<String>, SpannedError> {
+    /// States the API servers, and sets the members that they use. Returns whether they run on the
+    /// members' hosts.
+    fn add_api_servers(&mut self, members: &[String]) -> Result<bool, SpannedError> {
         let lists = self.flags(APISERVER, SERVERS);
-        let mut hosts = self.remote_hosts(&self.flags(APISERVER, ADDRESS))?;
+        let hosts = self.remote_hosts(&self.flags(APISERVER, ADDRESS))?;
         let used = self.remote_hosts(&lists)?;
         let position = |host: &String| members.iter().position(|member| same_host(member, host));
         let is_stacked =
@@ -221,18 +214,22 @@ impl<'a> Placer<'a, '_> {
         let value =
             if uses_own { "localhost".to_string() } else { names.unwrap_or_default().join(",") };
         self.draft.add_setting("kubernetes", SERVERS, &value, place);
-        if is_stacked {
-            self.draft.note(place, "assuming the control-plane components run on every etcd host");
-            hosts = members.to_vec();
-            hosts.dedup();
-        } else if hosts.len() < 2 {
-            self.draft.note(
-                place,
-                "assuming three control-plane hosts; pass each API server's file to place them",
-            );
-            hosts.extend(placeholders("unknown-control-plane").split_off(hosts.len()));
+        let at = self.flags(APISERVER, ADDRESS).first().map_or(place, |flag| flag.place);
+        let facts = &mut self.draft.cluster.facts;
+        for host in &hosts {
+            match position(host).map(|index| &members[index]) {
+                Some(member) => facts.state(member, ImportedProcess::new(APISERVER), at),
+                // The members may be listed by name, and the API server by its address.
+                None if is_stacked => facts.refer(APISERVER, host, at),
+                None => facts.state(host, ImportedProcess::new(APISERVER), at),
+            }
         }
-        Ok(hosts)
+        if is_stacked {
+            facts.lack(APISERVER, &gaps::STACKED_API_SERVERS, place);
+        } else if hosts.len() < 2 {
+            facts.lack(APISERVER, &gaps::API_SERVERS, place);
+        }
+        Ok(is_stacked)
     }
 }
 

@@ -44,6 +44,13 @@ pub fn results(
     for name in &assessment.untested {
         results.push(result(name, None, format!("not tested: {name}")));
     }
+    for name in &assessment.broken_services {
+        results.push(result(name, None, format!("{name} fails even without a fault")));
+    }
+    for contradiction in &assessment.inspection.source.coverage().inventory.contradictions {
+        let name = format!("files differ ({})", contradiction.sides[1].0);
+        results.push(result(&name, None, contradiction.to_string()));
+    }
     for note in assessment.notes.of_kind(NoteKind::Interrupted) {
         results.push(result("interrupted", None, note.text.clone()));
     }

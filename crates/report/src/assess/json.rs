@@ -51,6 +51,7 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
         "risks": risks,
         "targets": targets,
         "untested": assessment.untested,
+        "broken_services": assessment.broken_services,
         "seeds": seeds,
         "failures": Vec::from_iter(failures),
         "advice": {

@@ -10,8 +10,8 @@ use super::wording::location;
 #[derive(Serialize)]
 pub(super) struct ManualFix<'a> {
     pub(super) id: &'static str,
-    title: &'static str,
-    places: Vec<String>,
+    pub(super) title: &'static str,
+    pub(super) places: Vec<String>,
     pub(super) fix: &'a str,
     /// What the fix makes less safe, if that is why no fragment has it.
     pub(super) trade: Option<&'a str>,

@@ -4,10 +4,12 @@ pub mod ci;
 mod diagram;
 pub mod dot;
 mod dr;
+mod headline;
 pub mod json;
 mod leftovers;
 pub mod page;
 mod placement;
+mod rows;
 pub mod text;
 mod wording;
 

@@ -7,10 +7,12 @@ use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::FigureKind;
 use hadr_check::Severity;
 use hadr_check::internal::{Mistake, mistakes};
+use hadr_import::internal::Fate;
 use serde_json::{Value, json};
 
 use super::wording::{self, some};
 use super::{diagram, dr, leftovers, placement};
+use crate::check::coverage;
 use crate::check::text::{label, proof_text};
 use crate::compare::figures::{figure, level, misses, sum, time};
 use crate::compare::page::Language;
@@ -26,6 +28,7 @@ const PAGE: Page = Page {
 /// The JSON and the graph have the rest.
 const RACKS_MAX: usize = 24;
 const IMPACTS_MAX: usize = 100;
+const FACTS_MAX: usize = 500;
 
 pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
     let ClusterAssessment { risks, advice, inspection, .. } = assessment;
@@ -38,9 +41,10 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
     let skipped = import.clone().flat_map(|import| &import.skipped);
     let data = json!({
         "title": title,
-        "headline": wording::headline(assessment),
+        "headline": super::headline::headline(assessment),
         "verdict": wording::verdict(assessment.passes()),
         "cluster": cluster(assessment),
+        "inventory": inventory(assessment),
         "risks": risks,
         "minor_count": wording::counted(minor_risks.len(), "note", "notes"),
         "minor_risks": minor_risks,
@@ -90,12 +94,25 @@ fn cluster(assessment: &ClusterAssessment<'_>) -> Value {
         "diagram": diagram::layout(assessment),
         "racks": Vec::from_iter(cards),
         "more_racks": racks.len().saturating_sub(RACKS_MAX),
-        "points": wording::single_points(impacts, 12),
+        "points": wording::single_points(assessment, 12),
         "no_points": wording::no_single_point(assessment),
         "shared_fate": wording::shared_fate(impacts),
         "impacts": Vec::from_iter(rows),
         "more_impacts": impacts.len().saturating_sub(IMPACTS_MAX),
     })
+}
+
+fn inventory(assessment: &ClusterAssessment<'_>) -> Value {
+    let mut inventory = assessment.inspection.source.coverage().inventory;
+    // Of a large cluster, the page keeps the servers that need attention.
+    let total = inventory.servers.len() + inventory.other_facts.len();
+    inventory.servers.sort_by_key(|it| (!it.basis.is_assumed(), it.role == "datanode"));
+    inventory.other_facts.sort_by_key(|fact| fact.fate == Fate::Merged);
+    inventory.servers.truncate(FACTS_MAX);
+    inventory.other_facts.truncate(FACTS_MAX);
+    let mut value = coverage::inventory(&inventory);
+    value["more"] = (total - inventory.servers.len() - inventory.other_facts.len()).into();
+    value
 }
 
 fn risk(mistake: &Mistake<'_>) -> Value {

@@ -1,49 +1,40 @@
-//! The assessment on one screen. Lists are shortened until it fits; the page has them in full.
+//! The assessment on one screen: the answer, what to change, and then the evidence.
 
-use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use hadr_assess::ClusterAssessment;
+use hadr_assess::changes::{Change, Edit};
 use hadr_assess::outcome::Outcome;
-use hadr_campaign::recovery::FigureKind;
+use hadr_campaign::recovery::Figure;
 use hadr_check::Severity;
-use hadr_text::{WIDTH, clipped, paragraph};
+use hadr_check::internal::mistakes;
+use hadr_import::internal::{Coverage, StandIn};
+use hadr_systems::graph::role_label;
+use hadr_text::{WIDTH, clipped, paragraph, plural};
 
-use super::wording::{self, counted};
-use super::{dr, leftovers, placement};
-use crate::check::text::label;
-use crate::compare::figures::{figure, level};
+use super::rows::{Row, after, duration, known_rto, rows};
+use super::wording::{self, capitalised};
+use super::{dr, leftovers};
+use crate::check::coverage;
+use crate::compare::figures::figure;
 use crate::format::columns::table;
+use crate::format::group_by;
 use crate::format::paint::{Ink, Paint};
 use crate::notes::{self, NoteStyle};
 use crate::run::text::TextOptions;
 
-/// Without the DR designs.
-const LINES: usize = 42;
-
-/// The length of each list.
-#[derive(Clone, Copy)]
-struct Limits {
-    racks: usize,
-    risks: usize,
-    failures: usize,
-    edits: usize,
-    notes: usize,
-}
-
-const SHORTEST: Limits = Limits { racks: 2, risks: 2, failures: 5, edits: 3, notes: 1 };
-/// Lists are lengthened in this order, again and again, while the text fits.
-const GROWTH: [fn(&mut Limits); 5] = [
-    |limits| limits.failures += 1,
-    |limits| limits.edits += 1,
-    |limits| limits.risks += 1,
-    |limits| limits.racks = (limits.racks + 1).min(5),
-    |limits| limits.notes = (limits.notes + 1).min(3),
-];
+/// Further failures share a row, unless they do lasting harm.
+const ROWS_MAX: usize = 5;
+const WARNINGS_MAX: usize = 3;
+/// With more changes than this, only the critical ones show their drawbacks.
+const CAUTIONS_MAX: usize = 4;
 
 struct Screen<'a> {
     assessment: &'a ClusterAssessment<'a>,
-    limits: Limits,
+    coverage: Coverage,
+    /// The folder of all the files to edit, which the heading names. It may be empty.
+    folder: String,
     paint: Paint,
     lines: Vec<String>,
 }
@@ -53,35 +44,72 @@ pub fn screen(
     out: &Path,
     TextOptions { paint, details }: TextOptions,
 ) -> String {
-    let racks = &placement::racks(assessment);
-    let render = |limits| {
-        let mut screen = Screen { assessment, limits, paint, lines: Vec::new() };
-        screen.footer(out, false);
-        let footer_lines = std::mem::take(&mut screen.lines).len();
-        screen.wrap(Some(Ink::Strong), "", &wording::headline(assessment));
-        screen.cluster(racks);
-        screen.risks();
-        screen.failures();
-        screen.changes();
-        (screen, footer_lines)
-    };
-    let (mut screen, footer_lines) = render(SHORTEST);
-    for grow in GROWTH.repeat(LINES / 2) {
-        let mut limits = screen.limits;
-        grow(&mut limits);
-        let (longer, _) = render(limits);
-        if longer.lines.len() + footer_lines <= LINES {
-            screen = longer;
-        }
-    }
+    let coverage = assessment.inspection.source.coverage();
+    let folder = common_folder(&assessment.advice.changes);
+    let mut screen = Screen { assessment, coverage, folder, paint, lines: Vec::new() };
+    screen.wrap(Some(Ink::Strong), "", &headline(assessment));
+    screen.changes();
+    screen.failures();
+    screen.risks();
     screen.dr();
+    screen.inventory();
     screen.footer(out, details);
     screen.lines.join("\n")
 }
 
 /// The first paragraph of the screen, on one line.
 pub fn headline(assessment: &ClusterAssessment<'_>) -> String {
-    wording::headline(assessment)
+    super::headline::headline(assessment)
+}
+
+/// The folder, with its final slash, that holds the files of several changes.
+fn common_folder(changes: &[Change]) -> String {
+    let edits = changes.iter().flat_map(|change| &change.edits);
+    let paths = edits.filter_map(|edit| edit.replaces.as_ref().or(edit.user_file.as_ref()));
+    let folders = Vec::from_iter(paths.map(|path| path.rfind('/').map_or("", |at| &path[..=at])));
+    let is_shared = 2 < folders.len() && folders.iter().all(|folder| *folder == folders[0]);
+    if is_shared { folders[0].to_string() } else { String::new() }
+}
+
+fn recovery(outcome: &Outcome) -> String {
+    match (outcome.headline.rto.s, known_rto(outcome)) {
+        (Some(_), _) if outcome.needs_operator() => {
+            format!("operator, {}", figure(outcome.headline.rto))
+        }
+        (Some(_), _) => duration(outcome.headline.rto),
+        (None, Some(others)) => format!("unknown; others {}", duration(others)),
+        (None, None) => "unknown".to_string(),
+    }
+}
+
+/// The data loss, and any split brain that clients notice.
+fn harm(outcome: &Outcome) -> String {
+    let is_intact =
+        outcome.rpo != Figure::UNKNOWN && !hadr_campaign::internal::is_loss(outcome.rpo);
+    let loss = if is_intact { "none".to_string() } else { figure(outcome.rpo) };
+    match outcome.split_brain_grade {
+        grade if grade.is_harmful() => format!("{loss}; {}", grade.name()),
+        _ => loss,
+    }
+}
+
+/// The servers that the files show, such as `2 NameNodes, 3 JournalNodes, on 3 hosts`.
+fn stated_servers(limits: &Coverage) -> Option<String> {
+    let servers = limits.inventory.servers.iter().filter(|server| {
+        let has_label = role_label(server.role).is_some();
+        has_label && !server.basis.is_assumed() && server.stand_in != Some(StandIn::Support)
+    });
+    let hosts = BTreeSet::from_iter(servers.clone().map(|server| &server.host)).len();
+    let labels = group_by(servers, |it| coverage::role_label(it.role, it.stand_in));
+    let counts = Vec::from_iter(labels.iter().map(|group| {
+        match coverage::role_label(group[0].role, group[0].stand_in) {
+            product @ ("ZooKeeper" | "etcd" | "HiveServer2") => {
+                plural(group.len(), &format!("{product} server"))
+            }
+            label => plural(group.len(), label).replace("proxys", "proxies"),
+        }
+    }));
+    (0 < hosts).then(|| format!("{}, on {}", counts.join(", "), plural(hosts, "host")))
 }
 
 fn change(before: String, after: Option<String>) -> String {
@@ -90,8 +118,7 @@ fn change(before: String, after: Option<String>) -> String {
 
 impl Screen<'_> {
     fn line(&mut self, ink: Option<Ink>, text: &str) {
-        let text = clipped(text, WIDTH);
-        self.lines.push(ink.map_or(text.clone(), |ink| self.paint.with(ink, &text)));
+        self.lines.push(ink.map_or(text.to_string(), |ink| self.paint.with(ink, text)));
     }
 
     fn wrap(&mut self, ink: Option<Ink>, prefix: &str, text: &str) {
@@ -105,232 +132,220 @@ impl Screen<'_> {
     }
 
     fn table(&mut self, rows: &[Vec<String>]) {
-        table(rows).lines().for_each(|line| self.line(None, &format!("  {line}")));
+        table(rows).lines().for_each(|line| self.line(None, &clipped(&format!("  {line}"), WIDTH)));
     }
 
-    fn cluster(&mut self, racks: &[placement::RackView<'_>]) {
-        let impacts = &self.assessment.impacts;
-        let hosts = racks.iter().flat_map(|rack| &rack.groups).map(|group| group.hosts.len()).sum();
-        self.heading(&format!(
-            "1. Your cluster: {} in {}{}",
-            counted(hosts, "host", "hosts"),
-            counted(racks.len(), "rack", "racks"),
-            shown(self.limits.racks, racks.len()),
-        ));
-        let racks = &racks[..racks.len().min(self.limits.racks)];
-        let width = racks.iter().map(|rack| rack.name.chars().count().min(24)).max().unwrap_or(0);
-        for rack in racks {
-            let hosts = Vec::from_iter(rack.groups.iter().map(|group| match group.hosts.len() {
-                1 => format!("[{}]", group.roles.join(", ")),
-                count => format!("{count}×[{}]", group.roles.join(", ")),
-            }));
-            self.wrap(None, &format!("  {:width$} ── ", clipped(rack.name, 24)), &hosts.join(" "));
-        }
-        let points = wording::single_points(impacts, 2);
-        if points.is_empty() {
-            self.wrap(None, "  ", &wording::no_single_point(self.assessment));
-        }
-        for (number, point) in (1..=self.limits.notes).zip(&points) {
-            let is_cut = number == self.limits.notes && number < points.len();
-            let more = if is_cut { " (more in the report)" } else { "" };
-            self.wrap(Some(Ink::Bad), "  ! ", &format!("{point}{more}"));
-        }
+    /// Where the user makes an edit: in a cluster manager, at a line, or in a file.
+    fn place(&self, edit: &Edit) -> String {
+        let managed = self.coverage.manager.and_then(|manager| edit.file.place_in(manager));
+        let own = edit.replaces.as_ref().or(edit.user_file.as_ref());
+        let own = own.map(|path| path.strip_prefix(&self.folder).unwrap_or(path).to_string());
+        managed.or(own).unwrap_or_else(|| edit.file.name.to_string())
     }
 
-    fn risks(&mut self) {
-        let findings = hadr_check::internal::mistakes(&self.assessment.risks.findings).into_iter();
-        let (notes, risks): (Vec<_>, Vec<_>) =
-            findings.partition(|mistake| mistake.finding.rule.severity == Severity::Note);
-        let none = if risks.is_empty() { ": none found" } else { "" };
-        self.heading(&format!("2. Risks{none}{}", shown(self.limits.risks, risks.len())));
-        for mistake in risks.iter().take(self.limits.risks) {
-            let risk = mistake.finding;
-            let (severity, file) = (risk.rule.severity, wording::short_location(mistake));
-            let ink = if severity == Severity::Lethal { Ink::Bad } else { Ink::Doubt };
-            self.line(Some(ink), &format!("  {:9}{file}: {}", label(severity), risk.rule.title));
-            let indent = " ".repeat(11);
-            match risk.drill.as_ref().zip(risk.proof.as_ref()) {
-                Some((drill, proof)) => {
-                    let result = proof.as_written.what.replace(", when the run ends", "");
-                    self.wrap(None, &indent, &format!("if {}: {result}", drill.injury));
-                }
-                None => {
-                    let text = format!("not simulated: {}", risk.consequence);
-                    self.wrap(None, &indent, &clipped(&text, 165));
-                }
-            }
-        }
-        if !notes.is_empty() {
-            let titles = Vec::from_iter(notes.iter().map(|note| note.finding.rule.title));
-            self.line(
-                Some(Ink::Faint),
-                &format!("  notes    {} in the report, such as: {}", titles.len(), titles[0]),
-            );
-        }
-    }
-
-    fn failures(&mut self) {
-        let ClusterAssessment { failures, outcomes, advice, targets, .. } = self.assessment;
-        let arrow = if advice.after.is_empty() { "" } else { ", now → with the changes" };
-        let statistic = wording::statistic(self.assessment);
-        let part = shown(self.limits.failures, failures.len());
-        self.heading(&format!("3. Failures: {statistic}{arrow}{part}"));
-        let mut order = Vec::from_iter(0..failures.len());
-        order.sort_by_key(|at| {
-            let outcome = &outcomes[*at];
-            Reverse((
-                outcome.meets(targets) != Some(true),
-                outcome.loses_data(),
-                outcome.split_brain_grade.is_harmful(),
-                outcome.headline.rto,
-            ))
-        });
-        let header = ["", "median", "RTO", "RPO", "split brain", "target", "slowest"];
-        let mut rows = vec![Vec::from(header.map(String::from))];
-        for at in order.into_iter().take(self.limits.failures) {
-            let (now, after) = (&outcomes[at], advice.after.get(at));
-            let both = |cell: &dyn Fn(&Outcome) -> String| change(cell(now), after.map(cell));
-            let mut row = vec![clipped(&failures[at].name, 24), figure(now.headline_median)];
-            row.extend([0, 1, 2].map(|at| both(&|one| wording::figures(one)[at].clone())));
-            row.push(both(&|outcome| {
-                wording::target_verdict(outcome, targets).unwrap_or("-").to_string()
-            }));
-            row.push(match after {
-                _ if now.headline.rto.kind == FigureKind::Below => String::new(),
-                Some(after)
-                    if now.headline.rto == after.headline.rto
-                        && now.headline.is_slower_than(&after.headline) =>
-                {
-                    let others =
-                        both(&|one| one.headline.unaided_rto.map(figure).unwrap_or_default());
-                    format!("{}; others {others}", now.headline.rto_service)
-                }
-                _ if now.partial_outage => format!("part of {}", now.headline.rto_service),
-                _ => now.headline.rto_service.clone(),
+    fn instruction(&self, change: &Change, has_room: bool) -> String {
+        let by_place = change.edits.chunk_by(|one, next| self.place(one) == self.place(next));
+        // Each server's file may have the same mistake.
+        let mut found = mistakes(&self.assessment.risks.findings).into_iter();
+        let found = found.find(|it| Some(it.finding.rule.id) == change.fixes);
+        let more = match found.map_or(0, |it| it.places.len() - 1) {
+            0 => String::new(),
+            others => format!(" (+{others})"),
+        };
+        let sentences = by_place.map(|edits| {
+            let values = edits.iter().map(|Edit { key, from, to, .. }| {
+                let [from, to] = [from, to].map(|value| value.replace('\n', " followed by "));
+                format!("{key} to {to} (now {})", if from.is_empty() { "unset" } else { &from })
             });
-            rows.push(row);
-        }
-        if !targets.are_set() {
-            rows.iter_mut().for_each(|row| drop(row.remove(5)));
-        }
-        if table(&rows).lines().any(|line| WIDTH < line.chars().count() + 2) {
-            rows.iter_mut().for_each(|row| drop(row.pop()));
-        }
-        if table(&rows).lines().any(|line| WIDTH < line.chars().count() + 2) {
-            rows.iter_mut().for_each(|row| drop(row.remove(1)));
-        }
-        self.table(&rows);
-        self.line(Some(Ink::Faint), &level(targets));
-        if outcomes.iter().chain(&advice.after).any(wording::is_repair_assumed) {
-            self.line(Some(Ink::Faint), &format!("  {}", wording::repair_note(self.assessment)));
-        }
-        self.failure_notes();
-    }
-
-    /// The first failure that is unknown or stays down, and the most degraded ones.
-    fn failure_notes(&mut self) {
-        let ClusterAssessment { failures, outcomes, targets, .. } = self.assessment;
-        let all = || failures.iter().map(|failure| &failure.name).zip(outcomes);
-        let unknown = all().filter_map(|(name, outcome)| {
-            Some(format!("{name}: {}", outcome.unknown_because(targets)?))
+            let values = Vec::from_iter(values).join(" and ");
+            format!("{}{more}: Set {values}.", self.place(&edits[0]))
         });
-        let waiting = all().filter(|(_, outcome)| wording::is_repair_assumed(outcome));
-        let waiting = waiting.filter_map(|(name, outcome)| {
-            Some(format!("{name}: {}", outcome.waiting_for.first()?))
-        });
-        for (prefix, notes) in
-            [("  unknown: ", Vec::from_iter(unknown)), ("  waiting: ", waiting.collect())]
-        {
-            if let [first, others @ ..] = &notes[..] {
-                let more =
-                    (!others.is_empty()).then(|| format!(" (+{} in the report)", others.len()));
-                self.wrap(
-                    Some(Ink::Doubt),
-                    prefix,
-                    &format!("{first}{}", more.unwrap_or_default()),
-                );
-            }
-        }
-
-        // A failure without an outage comes first, because its row shows no harm.
-        let mut degraded = Vec::from_iter(all().filter_map(|(name, outcome)| {
-            Some((outcome.headline_median.kind, name, outcome.degradation.as_ref()?))
-        }));
-        degraded.sort_by_key(|(kind, _, found)| (*kind, Reverse(found.weight())));
-        for (_, name, found) in degraded.into_iter().take(self.limits.notes.min(2)) {
-            self.wrap(None, "  degraded: ", &format!("{name}: {}", wording::degraded(found)));
-        }
+        let effect = match change.fixes.is_some() || change.effect.starts_with("fixes") {
+            true => format!("This {}.", change.effect),
+            false => format!("Then {}.", change.effect),
+        };
+        let caution = change.caution.filter(|_| has_room).map(|it| format!("But {it}."));
+        Vec::from_iter(sentences.chain([effect]).chain(caution)).join(" ")
     }
 
     fn changes(&mut self) {
-        let advice = &self.assessment.advice;
-        let edits = Vec::from_iter(advice.changes.iter().flat_map(|change| &change.edits));
-        if edits.is_empty() {
-            self.heading("4. What to change");
-            self.wrap(None, "  ", &wording::no_changes(self.assessment));
-        } else {
-            let part = shown(self.limits.edits, edits.len());
-            let evidence = wording::advice_evidence(self.assessment);
-            self.heading(&format!("4. What to change, {evidence}{part}"));
+        let (assessment, advice) = (self.assessment, &self.assessment.advice);
+        self.heading(&match self.coverage.manager.is_some() || self.folder.is_empty() {
+            true => "What to change".to_string(),
+            false => format!("What to change in {}", self.folder),
+        });
+        let manual = leftovers::manual_fixes(assessment);
+        let mut steps = Vec::from_iter(manual.iter().map(|fix| {
+            let lines = Vec::from_iter(fix.fix.lines().map(str::trim)).join(" ");
+            let place = wording::some(&fix.places, 1);
+            (true, format!("{place}: {}. Fix it by hand: {lines}", capitalised(fix.title)))
+        }));
+        let is_short = advice.changes.len() <= CAUTIONS_MAX;
+        steps.extend(advice.changes.iter().map(|change| {
+            let is_critical = change.fixes.is_some();
+            (is_critical, self.instruction(change, is_short || is_critical))
+        }));
+        let has_more = |it: &Change| !is_short && it.fixes.is_none() && it.caution.is_some();
+        steps.sort_by_key(|(is_critical, _)| !is_critical);
+        for (number, (is_critical, text)) in (1..).zip(&steps) {
+            self.wrap(is_critical.then_some(Ink::Bad), &format!("{number:3}. "), text);
         }
-        self.table(&Vec::from_iter(edits.iter().take(self.limits.edits).map(|edit| {
-            let from = if edit.from.is_empty() { "unset" } else { &edit.from };
-            let values = format!("{from} → {}", edit.to).replace('\n', " + ");
-            vec![edit.file.name.to_string(), edit.key.clone(), values]
-        })));
-        self.manual_steps();
-        if let Some(cost) = wording::pause_cost(self.assessment) {
-            self.wrap(None, "  price:   ", &cost);
+
+        let mut remarks = Vec::new();
+        remarks.extend(steps.is_empty().then(|| wording::no_changes(assessment)));
+        remarks.extend(advice.rollout.limits.iter().map(|it| format!("{}.", capitalised(it.text))));
+        let pointer = "The report states the drawbacks of these changes.";
+        remarks.extend(advice.changes.iter().any(has_more).then(|| pointer.to_string()));
+        let daemons = Vec::from_iter(advice.rollout.restarts.iter().map(|step| step.daemons));
+        let order = if advice.rollout.restarts_servers() { ", one server at a time" } else { "" };
+        let restarts = format!("Restart the {}{order}.", daemons.join(", then the "));
+        remarks.extend((!daemons.is_empty()).then_some(restarts));
+        remarks.extend(wording::pause_cost(assessment).map(|cost| format!("The price: {cost}.")));
+        let costs = Vec::from_iter(advice.trades.iter().chain(&advice.side_effects).cloned());
+        remarks.extend((!costs.is_empty()).then(|| format!("The trade: {}.", costs.join("; "))));
+        remarks.extend(wording::remaining(assessment).map(|text| text + "."));
+        remarks.iter().for_each(|remark| self.wrap(None, "  ", remark));
+    }
+
+    fn failures(&mut self) {
+        let ClusterAssessment { advice, targets, .. } = self.assessment;
+        let mut rows = rows(self.assessment);
+        let is_harmless = |Row { now, after, .. }: &Row<'_>| {
+            [Some(*now), *after].into_iter().flatten().all(|outcome| {
+                !outcome.needs_operator()
+                    && harm(outcome) == "none"
+                    && outcome.meets(targets) == Some(true)
+            })
+        };
+        let others = match rows.iter().skip(ROWS_MAX).filter(|row| is_harmless(row)).count() {
+            0 | 1 => Vec::new(),
+            _ => Vec::from_iter(rows.extract_if(ROWS_MAX.., |row| is_harmless(row))),
+        };
+        let verdict =
+            |it: &Outcome| wording::target_verdict(it, targets).unwrap_or("-").to_string();
+        let cells = |label: String, now: &Outcome, after: Option<&Outcome>| {
+            let mut cells = vec![label, recovery(now)];
+            cells.extend(after.map(recovery));
+            cells.push(change(harm(now), after.map(harm)));
+            cells.extend(targets.are_set().then(|| change(verdict(now), after.map(verdict))));
+            cells
+        };
+        let header = [
+            Some("Failure"),
+            Some(if advice.after.is_empty() { "Recovery" } else { "Recovery now" }),
+            (!advice.after.is_empty()).then_some("After the changes"),
+            Some("Data loss"),
+            targets.are_set().then_some("Target"),
+        ];
+        let mut lines = vec![Vec::from_iter(header.into_iter().flatten().map(String::from))];
+        lines.extend(rows.iter().map(|row| cells(row.label(), row.now, row.after)));
+        if let Some(now) = others.iter().map(|row| row.now).max_by_key(|it| it.headline.rto) {
+            let after = others.iter().filter_map(|row| row.after).max_by_key(|it| it.headline.rto);
+            lines.push(cells(
+                format!("Worst of {}", plural(others.len(), "other failure")),
+                now,
+                after,
+            ));
         }
-        if !advice.trades.is_empty() {
-            self.wrap(Some(Ink::Bad), "  trade:   ", &advice.trades.join("; "));
+        // A long host name gives way to the failure's own.
+        if table(&lines).lines().any(|line| WIDTH < line.chars().count() + 2) {
+            lines[1..].iter_mut().zip(&rows).for_each(|(cells, row)| cells[0] = row.name.into());
         }
-        let fixes = advice.changes.iter().filter(|change| change.fixes.is_some());
-        let mut cautions = Vec::from_iter(fixes.filter_map(|change| change.caution));
-        cautions.dedup();
-        cautions.extend(advice.side_effects.iter().map(String::as_str));
-        if !cautions.is_empty() {
-            self.wrap(Some(Ink::Doubt), "  caution: ", &cautions.join("; "));
-        }
-        if let Some(text) = wording::remaining(self.assessment) {
-            self.wrap(None, "  ", &text);
+        if !rows.is_empty() {
+            self.line(None, "");
+            self.table(&lines);
+            self.failure_remarks(&rows);
         }
     }
 
-    /// What the user has to do besides pasting.
-    fn manual_steps(&mut self) {
-        let fixes = leftovers::manual_fixes(self.assessment);
-        for (number, fix) in (1..=self.limits.risks).zip(&fixes) {
-            // A line break can be a part of the value.
-            let mut lines = Vec::from_iter(fix.fix.lines().map(|line| clipped(line.trim(), 240)));
-            lines.extend(fix.trade.map(|trade| format!("Left out as a trade: {trade}.")));
-            if number == self.limits.risks && number < fixes.len() {
-                lines.push(format!("(+{} in the report)", fixes.len() - number));
+    fn failure_remarks(&mut self, rows: &[Row<'_>]) {
+        let (assessment, targets) = (self.assessment, &self.assessment.targets);
+        let mut basis = match assessment.seeds.end - assessment.seeds.start {
+            1 => "Each failure was simulated once.".to_string(),
+            runs @ ..10 => format!("The table shows the worst of up to {runs} runs."),
+            runs => format!("The table shows the 90th percentile of up to {runs} runs."),
+        };
+        if let Some(row) = rows.iter().find(|row| wording::is_repair_assumed(row.now)) {
+            basis += " The operator's repair time is assumed.";
+            if (row.now.runs as u64) < assessment.seeds.end - assessment.seeds.start {
+                basis += &format!(" Such a failure got only {}.", plural(row.now.runs, "run"));
             }
-            let Some((first, others)) = lines.split_first() else { continue };
-            self.wrap(Some(Ink::Bad), "  by hand: ", &format!("{}: {first}", fix.id));
-            others.iter().for_each(|line| self.wrap(Some(Ink::Bad), &" ".repeat(11), line));
         }
-        let rollout = &self.assessment.advice.rollout;
-        if !rollout.limits.is_empty() {
-            let limits = Vec::from_iter(rollout.limits.iter().map(|limit| limit.text));
-            self.wrap(Some(Ink::Doubt), "  note:    ", &limits.join("; "));
+        self.wrap(Some(Ink::Faint), "  ", &basis);
+        let mut unknown = rows.iter().filter(|row| row.now.not_measured.is_none());
+        let unknown = unknown.find_map(|row| Some((row, row.now.unknown_because(targets)?)));
+        if let Some((row, reason)) = unknown {
+            let text = format!("{}, {reason}.", capitalised(&row.condition()));
+            self.wrap(Some(Ink::Doubt), "  ", &text);
         }
-        if !rollout.restarts.is_empty() {
-            let daemons = Vec::from_iter(rollout.restarts.iter().map(|step| step.daemons));
-            let order = " (servers one at a time, the active last)";
-            let order = if rollout.restarts_servers() { order } else { "" };
-            self.wrap(None, "  restart: ", &(daemons.join(", then ") + order));
+        // A failure without an outage shows no harm in its row.
+        let all = assessment.failures.iter().zip(&assessment.outcomes);
+        let degraded = all.filter(|(_, outcome)| !outcome.needs_operator());
+        let degraded = degraded.filter_map(|(it, one)| Some((&it.name, one.degradation.as_ref()?)));
+        if let Some((name, found)) = degraded.max_by_key(|(_, found)| found.weight()) {
+            let condition = capitalised(&after(name));
+            self.wrap(None, "  ", &format!("{condition}, {}.", wording::degraded(found)));
+        }
+    }
+
+    /// The single points of failure, and the warnings that no change addresses.
+    fn risks(&mut self) {
+        let assessment = self.assessment;
+        let edits = assessment.advice.changes.iter();
+        let is_fixed = |title| edits.clone().any(|change| change.effect.ends_with(title));
+        let mut warnings = mistakes(&assessment.risks.findings);
+        warnings.retain(|it| {
+            it.finding.rule.severity == Severity::Warning && !is_fixed(it.finding.rule.title)
+        });
+        let points = wording::single_points(assessment, 3);
+        if warnings.is_empty() && points.is_empty() {
+            return;
+        }
+        self.heading("Risks");
+        for point in points.iter().take(WARNINGS_MAX) {
+            self.wrap(Some(Ink::Bad), "  ", &format!("Today, {point}."));
+        }
+        for mistake in warnings.iter().take(WARNINGS_MAX) {
+            let (place, title) = (wording::short_location(mistake), mistake.finding.rule.title);
+            let text = match &*place {
+                "default" => format!("With the default settings, {title}."),
+                _ => format!("{place}: {}.", capitalised(title)),
+            };
+            self.wrap(Some(Ink::Doubt), "  ", &text);
+        }
+        let more =
+            points.len().saturating_sub(WARNINGS_MAX) + warnings.len().saturating_sub(WARNINGS_MAX);
+        if 0 < more {
+            self.line(Some(Ink::Faint), &format!("  The report has {more} more."));
         }
     }
 
     fn dr(&mut self) {
         let Some(study) = &self.assessment.dr else { return };
-        self.heading(&format!("5. DR designs: {}", dr::inputs(study)));
+        self.heading(&format!("DR designs: {}", dr::inputs(study)));
         let mut rows = dr::table(study);
         rows.iter_mut().for_each(|row| row[0] = clipped(&row[0], 22));
         self.table(&rows);
         self.wrap(None, "  ", &dr::conclusion(study));
+    }
+
+    fn inventory(&mut self) {
+        let limits = self.coverage.clone();
+        let read = stated_servers(&limits).unwrap_or_else(|| self.assessment.risks.design.clone());
+        self.line(None, "");
+        self.wrap(None, "", &format!("Read: {read}."));
+        for sentence in coverage::contradictions(&limits.inventory) {
+            self.wrap(Some(Ink::Bad), "", &format!("Files differ: {sentence}."));
+        }
+        let assumed = coverage::assumed(&limits).into_iter();
+        let assumed = Vec::from_iter(assumed.chain(limits.assumed_placement.map(String::from)));
+        if !assumed.is_empty() {
+            self.wrap(Some(Ink::Doubt), "", &format!("Assumed: {}.", assumed.join("; ")));
+        }
+        coverage::corrections(&limits).iter().for_each(|line| self.line(None, line));
+        if let Some(names) = coverage::unassessed(&limits) {
+            self.wrap(None, "", &format!("Not assessed: {names}."));
+        }
     }
 
     fn footer(&mut self, out: &Path, details: bool) {
@@ -345,8 +360,4 @@ impl Screen<'_> {
         self.lines.push(format!("report: {}{fragments}", out.join("report.html").display()));
         self.lines.push(format!("reproduce: {}", self.assessment.reproduce));
     }
-}
-
-fn shown(limit: usize, count: usize) -> String {
-    if count <= limit { String::new() } else { format!(" ({limit} of {count} shown)") }
 }

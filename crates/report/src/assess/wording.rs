@@ -6,13 +6,14 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::degradation::Degraded;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::assessment::Targets;
-use hadr_check::internal::{Mistake, count_mistakes};
-use hadr_check::{Finding, Severity};
+use hadr_campaign::internal::Grade;
+use hadr_check::Finding;
+use hadr_check::internal::Mistake;
 use hadr_systems::graph::{Impact, Kind};
 use hadr_text::plural;
 
 use crate::check::coverage;
-use crate::compare::figures::{figure, targets, time};
+use crate::compare::figures::{figure, time};
 use crate::evidence::Evidence;
 use crate::format::group_by;
 use crate::service_level::share_text;
@@ -47,7 +48,9 @@ pub(super) fn rto(outcome: &Outcome) -> String {
 
 /// The RTO, RPO and split brain.
 pub(super) fn figures(outcome: &Outcome) -> [String; 3] {
-    let grade = outcome.split_brain_grade.name();
+    // Fencing has made an overlap harmless if no client noticed it.
+    let grade = outcome.split_brain_grade;
+    let grade = if grade.is_harmful() { grade } else { Grade::None }.name();
     let grade = if outcome.split_brain_measured { grade } else { "not measured" };
     [rto(outcome), figure(outcome.rpo), grade.to_string()]
 }
@@ -82,37 +85,6 @@ pub(super) fn slow(outcome: &Outcome) -> Option<String> {
     Some(format!("requests of {services} take up to {}, until the repair", time(*wait)))
 }
 
-/// The findings of the checks. The dependency graph can miss what the simulation shows.
-fn findings(assessment: &ClusterAssessment<'_>) -> String {
-    let ClusterAssessment { risks, impacts, failures, outcomes, .. } = assessment;
-    let critical = counted(
-        count_mistakes(&risks.findings, Severity::Lethal),
-        "critical risk",
-        "critical risks",
-    );
-    let warnings =
-        counted(count_mistakes(&risks.findings, Severity::Warning), "warning", "warnings");
-    let points = impacts.iter().filter(|impact| impact.is_single_point()).count();
-    let stuck = outcomes.iter().zip(failures).filter(|(outcome, _)| outcome.needs_operator());
-    let stuck = Vec::from_iter(stuck.map(|(_, failure)| &failure.name));
-    if points == 0 && !stuck.is_empty() {
-        let stuck = some(&stuck, 2);
-        return format!(
-            "A service stays down after: {stuck}. The settings have {critical} and {warnings}."
-        );
-    }
-    let points = counted(points, "single point of failure", "single points of failure");
-    format!("Found {critical}, {warnings} and {points}{}.", among_known(assessment))
-}
-
-/// Qualifies a count of single points of failure, which assumed servers and hosts may hide.
-fn among_known(assessment: &ClusterAssessment<'_>) -> String {
-    let coverage = assessment.inspection.source.coverage();
-    let among = if coverage.assumed.is_empty() { "" } else { " among the servers in the files" };
-    let condition = coverage.assumed_placement.map(|placement| format!(", if {placement}"));
-    format!("{among}{}", condition.unwrap_or_default())
-}
-
 /// What to say if the dependency graph has no single point of failure.
 pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
     let coverage = assessment.inspection.source.coverage();
@@ -128,62 +100,22 @@ pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
     }
 }
 
-pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
-    let ClusterAssessment { failures, outcomes, advice, untested, .. } = assessment;
-    let label = if assessment.is_interim { "Provisional: " } else { "" };
-    let mut text = format!("{label}{}", findings(assessment));
-    text.extend((!untested.is_empty()).then(|| format!(" Not tested: {}.", untested.join(", "))));
-    let unassessed = assessment.inspection.source.coverage().unassessed;
-    let names = Vec::from_iter(unassessed.iter().map(|service| &service.name));
-    text.extend((!names.is_empty()).then(|| format!(" Not assessed: {}.", some(&names, 4))));
-    let worst = |outcomes: &[Outcome]| {
-        let measured = outcomes.iter().zip(failures).filter(|(one, _)| one.not_measured.is_none());
-        let (outcome, failure) = measured.rev().max_by_key(|(outcome, _)| outcome.headline.rto)?;
-        Some((rto(outcome).replace('*', " (an assumed repair time)"), &failure.name))
-    };
-    let goal = &assessment.targets;
-    let met = |all: &[Outcome]| {
-        all.iter().filter(|one| goal.cover(one.class) && one.meets(goal) == Some(true)).count()
-    };
-    let Some((slowest, failure)) = worst(outcomes) else {
-        return text + " No failure could be measured.";
-    };
-    let all = outcomes.iter().filter(|outcome| goal.cover(outcome.class)).count();
-    let after = if 0 < all {
-        let now = met(outcomes);
-        let is_provisional = outcomes.iter().any(|outcome| outcome.verdict(goal).is_provisional());
-        let meets = if is_provisional { "provisionally meets" } else { "meets" };
-        text += &format!(" The cluster {meets} {} in {now} of {all} failures", targets(goal));
-        if is_provisional && evidence(outcomes, goal) == Some(Evidence::Confirmed) {
-            text += " (a miss is confirmed)";
-        }
-        (!advice.after.is_empty() && met(&advice.after) != now)
-            .then(|| format!("in {}", met(&advice.after)))
-    } else {
-        text += &format!(" The worst RTO is {slowest}, for {failure}");
-        worst(&advice.after).map(|(after, _)| after).filter(|after| *after != slowest)
-    };
-    text += &after.map_or(".".into(), |after| format!("; with the changes below, {after}."));
-    // One service's unknown RPO must not hide another's loss.
-    let is_lossy = |outcome: &Outcome| outcome.loses_data() || !outcome.lossy_services.is_empty();
-    let lossy = outcomes.iter().zip(failures).filter(|(outcome, _)| is_lossy(outcome));
-    let services = BTreeSet::from_iter(outcomes.iter().flat_map(|one| &one.lossy_services));
-    let of =
-        (!services.is_empty()).then(|| format!(" (of {})", some(&Vec::from_iter(services), 3)));
-    match Vec::from_iter(lossy.map(|(_, failure)| &failure.name)) {
-        names if names.is_empty() => text,
-        names => format!("{text} Data is lost in: {}{}.", some(&names, 2), of.unwrap_or_default()),
-    }
-}
-
 /// The single points of failure, one sentence for those that stop the same services.
-pub(super) fn single_points(impacts: &[Impact], names_max: usize) -> Vec<String> {
-    let points = impacts.iter().filter(|impact| impact.is_single_point());
+pub(super) fn single_points(assessment: &ClusterAssessment<'_>, names_max: usize) -> Vec<String> {
+    // An import has a failure domain only for a node that runs containers.
+    let is_imported = assessment.inspection.source.import.is_some();
+    let noun = |kind: Kind| if kind == Kind::Domain && is_imported { "node" } else { kind.name() };
+    let points = assessment.impacts.iter().filter(|impact| impact.is_single_point());
     let sentences = group_by(points, |impact| &impact.services).into_iter().map(|group| {
-        let names =
-            Vec::from_iter(group.iter().map(|it| format!("{} {}", it.kind.name(), it.name)));
+        let mut names =
+            Vec::from_iter(group.iter().map(|it| format!("{} {}", noun(it.kind), it.name)));
+        if 2 < group.len() && group.iter().all(|it| it.kind == group[0].kind) {
+            names = Vec::from_iter(group.iter().map(|it| it.name.clone()));
+            names[0] = format!("{}s {}", noun(group[0].kind), names[0]);
+        }
         let verb = if names.len() == 1 { "can stop" } else { "can each stop" };
-        format!("{} {verb} {}", some(&names, names_max), group[0].services.join(", "))
+        let subject = if names.len() == 2 { names.join(" and ") } else { some(&names, names_max) };
+        format!("{subject} {verb} {}", group[0].services.join(", "))
     });
     sentences.collect()
 }
@@ -300,9 +232,59 @@ pub(super) fn pause_cost(assessment: &ClusterAssessment<'_>) -> Option<String> {
     let [before, after, runs] = totals.reduce(|sum, one| [0, 1, 2].map(|at| sum[at] + one[at]))?;
     let mut new = Vec::from_iter(pauses.iter().filter(|pause| pause.before < pause.after));
     new.dedup_by_key(|pause| pause.daemon);
-    let new =
-        Vec::from_iter(new.iter().map(|one| format!("{} s in the {}", one.pause_s, one.daemon)));
-    let detail =
-        if new.is_empty() { String::new() } else { format!("; now also at {}", new.join(", ")) };
-    Some(format!("{after} of {runs} GC pauses cause a failover (was {before}){detail}"))
+    let new = Vec::from_iter(new.iter().map(|it| format!("{} s in the {}", it.pause_s, it.daemon)));
+    let count =
+        format!("{after} of {runs} simulated pauses cause a failover, and {before} did before");
+    Some(match new.is_empty() {
+        true => count,
+        false => format!("{count}. A pause of {} is now enough", new.join(", or of ")),
+    })
+}
+
+/// The operator's name for the system behind a service, such as `HDFS` for `hdfs-meta-write`.
+pub(super) fn system(assessment: &ClusterAssessment<'_>, service: &str) -> String {
+    const SYSTEMS: [(&str, &str); 13] = [
+        ("hdfs-", "HDFS"),
+        ("zk-", "ZooKeeper"),
+        ("hms-", "the Hive Metastore"),
+        ("sql-", "Impala"),
+        ("hive-", "HiveServer2"),
+        ("hbase-", "HBase"),
+        ("yarn-", "YARN"),
+        ("kafka-", "Kafka"),
+        ("kudu-", "Kudu"),
+        ("es-", "Elasticsearch"),
+        ("etcd-", "etcd"),
+        ("kube-", "Kubernetes"),
+        ("kerberos-", "Kerberos"),
+    ];
+    // A database alone is probed through a Metastore that the user does not have.
+    let servers = assessment.inspection.source.coverage().inventory.servers;
+    let lacks_hive = servers.iter().any(|it| it.role == "metastore" && it.stand_in.is_some());
+    match SYSTEMS.iter().find(|(start, _)| service.starts_with(start)) {
+        Some(("hms-", _)) if lacks_hive => "the database",
+        Some((_, name)) => name,
+        None => service,
+    }
+    .to_string()
+}
+
+/// The distinct systems behind some services.
+pub(super) fn systems<'a>(
+    assessment: &ClusterAssessment<'_>,
+    services: impl IntoIterator<Item = &'a String>,
+) -> String {
+    let names = BTreeSet::from_iter(services.into_iter().map(|it| system(assessment, it)));
+    some(&Vec::from_iter(names), 3)
+}
+
+/// Starts a sentence, unless with a key or a program whose name is in lower case.
+pub(super) fn capitalised(text: &str) -> String {
+    let programs = ["etcd", "sshfence", "keepalived", "impalad", "catalogd", "statestored"];
+    let first = text.split([' ', '\'']).next().unwrap_or_default();
+    if first.contains(['.', '_']) || programs.contains(&first) {
+        return text.to_string();
+    }
+    let mut chars = text.chars();
+    chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
 }

@@ -1,27 +1,68 @@
 //! What a result does not cover: services that are left out, and servers that were assumed.
 
-use hadr_import::internal::{AssumedServers, Coverage};
+use hadr_import::internal::{AssumedServers, Basis, Coverage, Fate, Inventory, Location, StandIn};
 use hadr_text::{WIDTH, wrap};
 use serde_json::{Value, json};
 
+/// The report and the JSON have the others.
+const CONTRADICTIONS_MAX: usize = 3;
+/// A few names cost less space than their count.
+const CONTAINERS_MAX: usize = 2;
+
 /// The names of the services, dependencies first. `None` if there are none.
 pub(crate) fn unassessed(coverage: &Coverage) -> Option<String> {
-    let names = Vec::from_iter(coverage.unassessed.iter().map(|service| service.name.as_str()));
+    let (containers, services): (Vec<_>, Vec<_>) =
+        coverage.unassessed.iter().partition(|service| service.is_container);
+    let mut names = Vec::from_iter(services.iter().map(|service| service.name.clone()));
+    match containers.len() {
+        0..=CONTAINERS_MAX => names.extend(containers.iter().map(|it| it.name.clone())),
+        count => names.push(format!("{count} other containers and resources")),
+    }
     (!names.is_empty()).then(|| names.join(", "))
+}
+
+/// The name of a role in reports, or of the product that it stands for.
+pub(crate) fn role_label(role: &'static str, stand_in: Option<StandIn>) -> &'static str {
+    match stand_in {
+        Some(StandIn::For(product)) => product,
+        Some(StandIn::Support) | None => hadr_systems::role(role).map_or(role, |role| role.label),
+    }
 }
 
 /// For example `Kafka broker (2 of 3), database (1)`. `None` if the files show every server.
 pub(crate) fn assumed(coverage: &Coverage) -> Option<String> {
-    let describe = |AssumedServers { role, hosts, total, is_minimum, .. }: &AssumedServers| {
-        let label = hadr_systems::role(role).map_or(*role, |role| role.label);
-        match hosts.len() {
-            _ if *is_minimum => format!("{label} (at least {total})"),
-            count if count == *total => format!("{label} ({total})"),
-            count => format!("{label} ({count} of {total})"),
-        }
-    };
-    let all = Vec::from_iter(coverage.assumed.iter().map(describe));
+    let describe =
+        |AssumedServers { role, hosts, total, is_minimum, stand_in, .. }: &AssumedServers| {
+            let label = role_label(role, *stand_in);
+            match hosts.len() {
+                _ if *is_minimum => format!("{label} (at least {total})"),
+                count if count == *total => format!("{label} ({total})"),
+                count => format!("{label} ({count} of {total})"),
+            }
+        };
+    let own = coverage.assumed.iter().filter(|servers| servers.stand_in != Some(StandIn::Support));
+    let all = Vec::from_iter(own.map(describe));
     (!all.is_empty()).then(|| all.join(", "))
+}
+
+/// One sentence for each of the first contradictions, those that were not checked first.
+pub(crate) fn contradictions(inventory: &Inventory) -> Vec<String> {
+    let mut all = Vec::from_iter(&inventory.contradictions);
+    all.sort_by_key(|contradiction| contradiction.is_checked);
+    let mut sentences =
+        Vec::from_iter(all.iter().take(CONTRADICTIONS_MAX).map(ToString::to_string));
+    let more = all.len().saturating_sub(CONTRADICTIONS_MAX);
+    sentences.extend((0 < more).then(|| format!("{more} more are listed in the JSON")));
+    sentences
+}
+
+/// The lines that would settle the guesses, below their heading. Racks alone are not worth it.
+pub(crate) fn corrections(coverage: &Coverage) -> Vec<String> {
+    let has_guess = assumed(coverage).is_some() || coverage.assumed_placement.is_some();
+    let guesses = coverage.inventory.guesses.iter().filter(|_| has_guess);
+    let lines = Vec::from_iter(guesses.map(|guess| format!("  {}", guess.line)));
+    let heading = "To correct this, add these lines to hadr-inventory.toml beside your files:";
+    (!lines.is_empty()).then(|| heading.to_string()).into_iter().chain(lines).collect()
 }
 
 /// The lines that follow the totals of `hadr check`.
@@ -31,11 +72,59 @@ pub fn text(coverage: &Coverage) -> String {
         assumed(coverage).map(|servers| format!("assumed, so redundancy is unknown: {servers}")),
         coverage.assumed_placement.map(|placement| format!("assumed: {placement}")),
     ];
-    let rows = rows.iter().flatten().map(|row| wrap(row, WIDTH - 2).join("\n  ") + "\n");
-    rows.collect()
+    let differences = contradictions(&coverage.inventory).into_iter();
+    let differences = differences.map(|sentence| format!("files differ: {sentence}"));
+    let rows = differences.chain(rows.into_iter().flatten());
+    let rows = rows.map(|row| wrap(&row, WIDTH - 2).join("\n  "));
+    rows.chain(corrections(coverage)).map(|row| row + "\n").collect()
 }
 
-/// Adds the fields `not_assessed`, `assumed_servers` and `assumed_placement` to a document.
+/// Every statement about a server, and what became of it.
+pub(crate) fn inventory(inventory: &Inventory) -> Value {
+    let place = |at: &Location| json!({ "file": at.file, "line": at.line });
+    let servers = inventory.servers.iter().map(|server| {
+        let (basis, reason) = match server.basis {
+            Basis::Named => ("stated", None),
+            Basis::Unnamed => ("stated-without-host", None),
+            Basis::Assumed(reason) => ("assumed", Some(reason)),
+        };
+        let stands_for = server.stand_in.map(|stand_in| match stand_in {
+            StandIn::For(product) => product,
+            StandIn::Support => "a system that the files do not describe",
+        });
+        json!({
+            "role": server.role,
+            "host": server.host,
+            "basis": basis,
+            "reason": reason,
+            "stands_for": stands_for,
+            "at": place(&server.at),
+        })
+    });
+    let facts = inventory.other_facts.iter().map(|fact| {
+        let (fate, reason) = match fact.fate {
+            Fate::Merged => ("merged", None),
+            Fate::Excluded(reason) => ("excluded", Some(reason)),
+        };
+        let at = place(&fact.at);
+        json!({ "role": fact.role, "host": fact.host, "fate": fate, "reason": reason, "at": at })
+    });
+    let contradictions = inventory.contradictions.iter().map(|it| {
+        let places = it.sides.each_ref().map(|(at, _)| place(at));
+        json!({ "text": it.to_string(), "places": places, "both_checked": it.is_checked })
+    });
+    let guesses = inventory.guesses.iter();
+    let guesses =
+        guesses.map(|it| json!({ "role": it.role, "reason": it.reason, "line": it.line }));
+    json!({
+        "servers": Vec::from_iter(servers),
+        "other_facts": Vec::from_iter(facts),
+        "contradictions": Vec::from_iter(contradictions),
+        "guesses": Vec::from_iter(guesses),
+    })
+}
+
+/// Adds the fields `not_assessed`, `assumed_servers`, `assumed_placement` and `inventory`.
 pub fn write_to(coverage: &Coverage, document: &mut Value) {
     let services = coverage.unassessed.iter().map(|service| {
         json!({
@@ -55,5 +144,6 @@ pub fn write_to(coverage: &Coverage, document: &mut Value) {
     });
     document["not_assessed"] = services.collect();
     document["assumed_servers"] = servers.collect();
+    document["inventory"] = inventory(&coverage.inventory);
     document["assumed_placement"] = coverage.assumed_placement.into();
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_assess::inspection::Inspection;
+use hadr_import::internal::coverage;
 use hadr_import::{PathImport, name_list};
 use hadr_text::{WIDTH, plural, wrap};
 
@@ -13,6 +14,8 @@ const LIST_WIDTH: usize = 160;
 /// Renders the summary. It fits one screen unless `is_verbose`, which lists everything.
 pub fn summary(inspection: &Inspection, import: &PathImport, is_verbose: bool) -> String {
     let mut rows = cluster(inspection, import);
+    let differences = super::coverage::contradictions(&coverage(import).inventory);
+    rows.extend(differences.iter().map(|sentence| row("files differ", sentence)));
     let (notes, unused) = (&import.imported.notes, &import.imported.unused);
     if is_verbose {
         rows.extend(import.used.iter().map(|path| format!("used: {path}")));

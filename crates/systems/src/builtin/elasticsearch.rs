@@ -19,7 +19,6 @@ use crate::graph::Kind;
 use crate::integration::{Integration, RoleInfo, Service};
 use crate::server_state::servers::{Check, Servers, may_end};
 use crate::server_state::stores::{Shards, shard_probe, uses};
-use crate::tuning::Tuning;
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_elasticsearch::system::SYSTEM,
@@ -38,7 +37,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
     roles: &[RoleInfo::new("elasticsearch", "Elasticsearch node").shared()],
     exempt: &[],
     failures: FAILURES,
-    tunings: TUNINGS,
+    // Elastic warns that other fault detection timeouts make a cluster unstable.
+    tunings: &[],
     dependencies: &[Step { rank: 150, add: add_to_graph }],
     facts: FACTS,
 };
@@ -83,18 +83,6 @@ const FAILURES: &[Failure] = &[
     Failure::new(510, "primary shard host loss", "elasticsearch", "primary-shard-node", HOST),
     Failure::new(520, "primary shard hang", "elasticsearch", "primary-shard-node", HANG),
 ];
-
-const TUNINGS: &[Tuning] = &[Tuning {
-    risk: 180,
-    role: "elasticsearch",
-    keys: &[
-        ("cluster.fault_detection.leader_check.timeout", "5s", "2s"),
-        ("cluster.fault_detection.follower_check.timeout", "5s", "2s"),
-        ("cluster.publish.timeout", "20s", "10s"),
-    ],
-    effect: "Elasticsearch removes an unresponsive node sooner",
-    caution: "a shorter pause removes a healthy node, whose shards must then recover",
-}];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
     let design = builder.design;

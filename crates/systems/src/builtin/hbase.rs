@@ -20,7 +20,7 @@ use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::server_state::hdfs::{self, Need};
 use crate::server_state::servers::{Check, Servers};
 use crate::server_state::stores::{REGION_SERVER, Shards, Use, files_of, shard_probe, uses};
-use crate::tuning::Tuning;
+use crate::tuning::{Pause, Tuning};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_hbase::system::SYSTEM,
@@ -138,6 +138,13 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("zookeeper.session.timeout", "20000", "10000")],
         effect: "ZooKeeper detects a failed HBase daemon sooner",
         caution: "a Master or RegionServer that pauses for this long exits",
+        pauses: &[Pause {
+            daemon: "RegionServer",
+            selector: "hbase-meta-server",
+            role: "hbase-regionserver",
+            seconds: [7, 15, 30, 60],
+        }],
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 170,
@@ -145,6 +152,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("hbase.rpc.timeout", "20000", "10000")],
         effect: "HBase clients give up sooner on a server that does not respond",
         caution: "slower calls time out and are sent again",
+        ..Tuning::PLAIN
     },
 ];
 

@@ -27,7 +27,7 @@ use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::server_state::hdfs::{self, Need};
 use crate::server_state::servers::Check;
 use crate::server_state::stores::{DATANODE, Shards, Use, uses};
-use crate::tuning::{ATTEMPTS, SSH_TIMEOUT, Tuning};
+use crate::tuning::{ATTEMPTS, Pause, SSH_TIMEOUT, Tuning};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_hdfs::system::SYSTEM,
@@ -164,6 +164,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("dfs.namenode.avoid.write.stale.datanode", "true", "true")],
         effect: "new blocks avoid a DataNode that has stopped sending heartbeats",
         caution: "the other DataNodes take more writes meanwhile",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 20,
@@ -171,6 +172,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("ipc.client.connect.timeout", "4000", "2000")],
         effect: "fencing and clients give up sooner on an unreachable host",
         caution: "connections fail sooner on a network that loses packets",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 30,
@@ -178,6 +180,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[(SSH_TIMEOUT, "5000", "3000")],
         effect: "sshfence gives up sooner on an unreachable host",
         caution: "a host that is slow to accept SSH is not fenced by sshfence",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 40,
@@ -185,6 +188,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("dfs.ha.zkfc.nn.http.timeout.ms", "2000", "2000")],
         effect: "the ZKFC waits less for a hung NameNode's thread dump",
         caution: "the thread dump may be missing from the log",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 50,
@@ -192,6 +196,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("dfs.client.failover.sleep.max.millis", "2000", "2000"), (ATTEMPTS, "90", "90")],
         effect: "clients find the new active NameNode sooner",
         caution: "clients retry more often during a failover",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 60,
@@ -202,6 +207,7 @@ const TUNINGS: &[Tuning] = &[
         ],
         effect: "the ZKFC waits less for the old active NameNode to step down",
         caution: "a slow NameNode is fenced instead of becoming a standby",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 80,
@@ -209,6 +215,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("dfs.client.socket-timeout", "30000", "10000")],
         effect: "write pipelines drop an unreachable DataNode sooner",
         caution: "an overloaded DataNode is dropped sooner too",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 100,
@@ -217,6 +224,7 @@ const TUNINGS: &[Tuning] = &[
         effect: "clients stop waiting for a failed NameNode sooner",
         caution: "slower RPCs time out. Set it on client hosts only if you can: a NameNode with \
                   this value exits if its JournalNodes stall for that long during a failover",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 140,
@@ -224,6 +232,13 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("ha.health-monitor.rpc-timeout.ms", "45000", "20000")],
         effect: "the ZKFC detects a hung NameNode sooner",
         caution: "a shorter GC pause of the NameNode causes a failover",
+        pauses: &[Pause {
+            daemon: "NameNode",
+            selector: "active-namenode",
+            role: "namenode",
+            seconds: [15, 30, 60, 120],
+        }],
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 150,
@@ -231,6 +246,13 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("ha.zookeeper.session-timeout.ms", "10000", "5000")],
         effect: "ZooKeeper releases the lock of a failed host sooner",
         caution: "a shorter pause of the ZKFC or its host causes a failover",
+        pauses: &[Pause {
+            daemon: "ZKFC",
+            selector: "active-zkfc",
+            role: "namenode",
+            seconds: [3, 7, 15, 45],
+        }],
+        ..Tuning::PLAIN
     },
 ];
 

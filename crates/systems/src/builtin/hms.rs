@@ -81,6 +81,7 @@ const TUNINGS: &[Tuning] = &[Tuning {
     ],
     effect: "clients leave an unreachable Metastore sooner",
     caution: "slower Metastore calls, such as dropping a large table, time out",
+    ..Tuning::PLAIN
 }];
 
 fn add_to_graph(builder: &mut Builder<'_>) {

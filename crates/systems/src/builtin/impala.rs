@@ -93,6 +93,7 @@ const TUNINGS: &[Tuning] = &[Tuning {
     keys: &[("statestore_max_missed_heartbeats", "5", "3")],
     effect: "queries stop using an unreachable impalad sooner",
     caution: "a shorter pause of an impalad cancels its queries",
+    ..Tuning::PLAIN
 }];
 
 fn add_to_graph(builder: &mut Builder<'_>) {

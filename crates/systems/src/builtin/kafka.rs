@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::internal::{Facts, Finder, ForcedCommand, Group, Mirroring, Services, Store};
+use hadr_check::Design;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_kafka::client_keys::{ACKS, Acks};
@@ -21,7 +22,7 @@ use crate::graph::Kind;
 use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::server_state::servers::{Check, Servers, may_end};
 use crate::server_state::stores::{Shards, Use, shard_probe, uses};
-use crate::tuning::Tuning;
+use crate::tuning::{Pause, Tuning};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_kafka::system::SYSTEM,
@@ -122,7 +123,8 @@ const SERVICES: &[Service] = &[
         .probed(3, "500ms"),
     Service::new("kafka-consume", |view, client| Servers::of(view, client, BROKER).any())
         .during_failover(needs)
-        .using(|view, client| uses(view, BROKER, Access::Subscribed, vec![client])),
+        .using(|view, client| uses(view, BROKER, Access::Subscribed, vec![client]))
+        .probed(2, "500ms"),
     Service::new("kafka-admin", needs).probed(2, "2s"),
 ];
 
@@ -135,6 +137,13 @@ const FAILURES: &[Failure] = &[
     Failure::new(370, "KRaft controller host loss", "kafka-controller", "kraft-leader", HOST),
 ];
 
+const BROKER_PAUSES: &[Pause] = &[Pause {
+    daemon: "Kafka broker",
+    selector: "partition-leader",
+    role: BROKER,
+    seconds: [5, 8, 15, 30],
+}];
+
 const TUNINGS: &[Tuning] = &[
     Tuning {
         risk: 190,
@@ -142,13 +151,16 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("controller.socket.timeout.ms", "10000", "5000")],
         effect: "brokers give up sooner on a controller that does not respond",
         caution: "a large metadata change may time out and be sent again",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 200,
         role: "kafka-broker",
         keys: &[("request.timeout.ms", "10000", "5000")],
         effect: "Kafka clients give up sooner on a broker that does not respond",
-        caution: "slow requests are sent again, which duplicates records without idempotence",
+        caution: "slow requests are sent again, so every producer must keep idempotence on",
+        is_allowed: is_idempotent,
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 210,
@@ -156,6 +168,8 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("broker.session.timeout.ms", "9000", "7000")],
         effect: "the KRaft controller detects a failed broker sooner",
         caution: "a broker that pauses for this long loses its partitions",
+        pauses: BROKER_PAUSES,
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 220,
@@ -163,8 +177,21 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("zookeeper.session.timeout.ms", "10000", "6000")],
         effect: "ZooKeeper detects a failed Kafka broker sooner",
         caution: "a broker that pauses for this long loses its partitions",
+        pauses: BROKER_PAUSES,
+        ..Tuning::PLAIN
     },
 ];
+
+/// Kafka advises a request timeout above `replica.lag.time.max.ms`, because a retry duplicates a
+/// record. Idempotence removes that reason, and is off with any weaker setting.
+fn is_idempotent(design: &Design<'_>) -> bool {
+    design.of_role("kafka-client").all(|client| {
+        let value = |key| design.effective_value(client, key).text.to_lowercase();
+        value("enable.idempotence") == "true"
+            && !["0", "1"].contains(&value("acks").as_str())
+            && value("retries") != "0"
+    })
+}
 
 fn add_to_graph(builder: &mut Builder<'_>) {
     let design = builder.design;
@@ -215,6 +242,16 @@ fn add_to_graph(builder: &mut Builder<'_>) {
                 let needs = [builder.quorum(brokers.len(), brokers)];
                 builder.service(&qualified(name, *group, groups.len()), &needs);
             }
+        }
+        // So do the copies that a mirror writes to this cluster.
+        let mut workers = design.of_role("mirrormaker").filter(|it| it.group.as_deref() == *group);
+        let lacks_spare = |worker: &ProcessSpec| {
+            let own = design.effective_value(worker, "replication.factor").text;
+            own.parse().unwrap_or(factor) <= min_isr
+        };
+        if workers.any(lacks_spare) {
+            let needs = [builder.quorum(brokers.len(), brokers)];
+            builder.service(&qualified("mirroring", *group, groups.len()), &needs);
         }
     }
 }

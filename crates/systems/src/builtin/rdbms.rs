@@ -1,10 +1,12 @@
 //! Ties the relational databases and their failover managers to hadr's commands.
 
 use hadr_campaign::internal::{Facts, ForcedCommand};
+use hadr_check::Finding;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_scenario::Scenario;
 use hadr_status::{Report, View};
+use petgraph::graph::NodeIndex;
 
 use super::zookeeper;
 use crate::consequences::leases::Session;
@@ -15,6 +17,7 @@ use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
 use crate::fault_coverage::common::{BASIC, CORRUPTED, DISK, SCHEDULED, STATELESS, except};
+use crate::graph::Kind;
 use crate::integration::{Exemption, Integration, RoleInfo};
 use crate::server_state::servers::{Check, Servers, disk, may_end, needs_repair, started};
 
@@ -100,15 +103,39 @@ fn add_to_graph(builder: &mut Builder<'_>) {
     let mut needs = vec![builder.any("database-proxy")];
     if config.written("group_replication_group_name").is_some() {
         needs.push(builder.quorum(majority(&servers), &servers));
+    } else if first.built_by == "postgresql" {
+        // Each server has its own Patroni, which demotes a primary that cannot renew its lock.
+        let is_failsafe = design.effective_value(first, "failsafe_mode").text == "true";
+        let lock = patroni_lock(builder);
+        needs.extend([builder.quorum(1, &servers), lock.filter(|_| !is_failsafe)]);
+        let is_tagged = |finding: &Finding| finding.rule.id == "statements/nobody-to-promote";
+        let failover = lock.filter(|_| !builder.report.findings.iter().any(is_tagged));
+        needs.push(Some(
+            builder.takeover(if failover.is_some() { &servers } else { &servers[..1] }, failover),
+        ));
     } else {
-        let managers = ["database-manager", "masterha-manager", "patroni"];
+        let managers = ["database-manager", "masterha-manager"];
         let manager = managers.into_iter().find_map(|role| builder.any(role));
         needs.extend([builder.quorum(1, &servers), Some(builder.takeover(&servers[..1], manager))]);
     }
-    if design.of_role("patroni").next().is_some() {
-        needs.push(builder.ensembles.values().next().copied());
-    }
-    builder.metastore = Some(builder.service("Metastore database", &needs));
+    let name = if design.of_role("metastore").next().is_some() {
+        "Metastore database"
+    } else {
+        "database"
+    };
+    builder.metastore = Some(builder.service(name, &needs));
+}
+
+/// The quorum that holds Patroni's lock. An import may simulate ZooKeeper in place of etcd.
+fn patroni_lock(builder: &mut Builder<'_>) -> Option<NodeIndex> {
+    let processes = builder.design.scenario.topology.processes.iter();
+    let servers = Vec::from_iter(processes.filter(|process| process.role == "zookeeper"));
+    builder.ensembles.values().next().copied().or_else(|| {
+        let name = format!("Patroni's lock: {} of {}", majority(&servers), servers.len());
+        let nodes = builder.nodes(&servers);
+        (!nodes.is_empty())
+            .then(|| builder.graph.some_of(Kind::Quorum, &name, majority(&servers), &nodes))
+    })
 }
 
 pub(super) fn needs(view: &dyn View, user: &Placed) -> Check {

@@ -106,6 +106,7 @@ const TUNINGS: &[Tuning] = &[
         ],
         effect: "clients and NodeManagers stop waiting for a failed ResourceManager sooner",
         caution: "slower RPCs time out, in HDFS too unless you set this in yarn-site.xml only",
+        ..Tuning::PLAIN
     },
     Tuning {
         risk: 120,
@@ -113,6 +114,7 @@ const TUNINGS: &[Tuning] = &[
         keys: &[("yarn.nm.liveness-monitor.expiry-interval-ms", "180000", "90000")],
         effect: "the containers of a failed NodeManager are replaced sooner",
         caution: "a shorter pause or partition of a NodeManager kills its containers",
+        ..Tuning::PLAIN
     },
 ];
 

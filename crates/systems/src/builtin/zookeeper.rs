@@ -17,7 +17,7 @@ use crate::fault_coverage::common::{
 use crate::fault_coverage::{Condition, Declaration};
 use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::server_state::servers::{Check, Servers, is_latest, needs_repair};
-use crate::tuning::Tuning;
+use crate::tuning::{Pause, Tuning};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_zookeeper::system::SYSTEM,
@@ -83,6 +83,13 @@ const TUNINGS: &[Tuning] = &[Tuning {
     keys: &[("syncLimit", "5", "2")],
     effect: "followers detect a failed leader sooner",
     caution: "a shorter pause of the leader causes an election",
+    pauses: &[Pause {
+        daemon: "ZooKeeper leader",
+        selector: "zk-leader",
+        role: "zookeeper",
+        seconds: [3, 7, 15, 45],
+    }],
+    ..Tuning::PLAIN
 }];
 
 fn add_to_graph(builder: &mut Builder<'_>) {

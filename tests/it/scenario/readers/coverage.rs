@@ -109,7 +109,7 @@ fn assess_neither_blames_nor_trusts_an_assumed_server() {
     folder.file("hive-site.xml", &hive);
     let (_, screen) = folder.run("assess hive-site.xml --runs 1 --out out");
     let screen = Vec::from_iter(screen.split_whitespace()).join(" ");
-    assert_contains(&screen, "is known, but these are assumed: database (1)");
+    assert_contains(&screen, "Assumed: database (1)");
     assert_contains(&screen, "Not assessed: Sentry.");
     let json: serde_json::Value =
         serde_json::from_str(&folder.read("out/assessment.json")).unwrap();

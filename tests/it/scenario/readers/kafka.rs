@@ -217,7 +217,7 @@ fn bootstrap_servers_need_not_list_every_controller() {
         let checked = file("broker", server(7, "broker", "b1", quorum)).unwrap();
         assert_eq!(checked.report.design, "3 Kafka brokers, 3 KRaft controllers");
         assert_eq!(checked.rules(), [""; 0]);
-        assert_contains(checked.toml(), "assuming 3 KRaft controllers");
+        assert_contains(checked.toml(), "no file lists every KRaft controller; assuming");
 
         let texts = [1, 2, 3].map(|id| server(id, "broker,controller", &format!("c{id}"), quorum));
         let all = folder(&[("a", &texts[0]), ("b", &texts[1]), ("c", &texts[2])]).unwrap();

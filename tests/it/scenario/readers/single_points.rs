@@ -52,14 +52,6 @@ fn another_file_system_is_not_assessed() {
 }
 
 #[test]
-fn a_differing_copy_is_not_assessed() {
-    let other = site(&[("dfs.ha.fencing.methods", "sshfence")]);
-    let checked = beside_site(&[("m2/hdfs-site.xml", &other)]).unwrap();
-    assert_eq!(checked.unassessed(), ["other versions of hdfs-site.xml"]);
-    assert!(beside_site(&[("m2/hdfs-site.xml", &site(&[]))]).unwrap().unassessed().is_empty());
-}
-
-#[test]
 fn blocks_need_a_permanent_directory() {
     for (directory, is_reported) in [("", true), ("[DISK]/tmp/dn", true), ("/data/dn", false)] {
         let own = [("dfs.datanode.data.dir", directory)];

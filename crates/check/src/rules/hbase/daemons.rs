@@ -75,7 +75,9 @@ fn one_region_server(cluster: &Cluster<'_>) -> Option<Finding> {
 fn together(cluster: &Cluster<'_>) -> Option<Finding> {
     let Cluster { design, masters, .. } = cluster;
     // An import places daemons whose hosts it does not know.
-    if masters.len() < 2 || masters.iter().any(|it| design.host(it).starts_with("unknown-")) {
+    if masters.len() < 2
+        || masters.iter().any(|it| design.is_assumed(it) || design.host(it).starts_with("unknown-"))
+    {
         return None;
     }
     let mut domains = failure_domains(&design.scenario.topology).into_iter().flatten();

@@ -18,6 +18,10 @@ pub(super) const TOO_FEW_ELSEWHERE: Rule = Rule {
               min.insync.replicas of those replicas",
 };
 
+pub(super) const USUAL_FACTOR: usize = 3;
+/// Two in each of three sites. More replicas would be the wrong remedy.
+const FACTOR_MAX: usize = 6;
+
 type Brokers<'a> = BTreeMap<String, Vec<&'a ProcessSpec>>;
 
 /// Where the brokers are, and what Kafka knows of it.
@@ -68,6 +72,16 @@ impl<'a> Layout<'a> {
         let all = self.domains.iter().map(|(name, lost)| (name.as_str(), survivors(lost)));
         all.min_by_key(|(_, survivors)| *survivors)
     }
+}
+
+/// The fewest replicas, at least three, that leave `min.insync.replicas` after the loss of any rack
+/// or site. Three if no number does.
+pub(super) fn safe_factor(cluster: &Cluster<'_>) -> usize {
+    let minimums = cluster.brokers.iter().map(|broker| cluster.count(broker, MIN_ISR));
+    let minimum = minimums.max().unwrap_or(1).max(2);
+    let Some(layout) = Layout::of(cluster) else { return USUAL_FACTOR };
+    let survives = |factor: &usize| layout.worst_loss(*factor).is_some_and(|it| minimum <= it.1);
+    (USUAL_FACTOR..=cluster.brokers.len().min(FACTOR_MAX)).find(survives).unwrap_or(USUAL_FACTOR)
 }
 
 pub(super) fn find(cluster: &Cluster<'_>) -> Vec<Finding> {

@@ -32,13 +32,13 @@ const SETTINGS_MAX: usize = 100_000;
 const LOG_DIRS: [&str; 2] = ["log.dirs", "log.dir"];
 
 pub(super) fn find(design: &Design<'_>) -> Vec<Finding> {
-    let mut found = Vec::new();
+    let (mut found, factor) = (Vec::new(), super::advised_factor(design));
     for family in ["kafka", "kafka-client", "mirrormaker"] {
         let known = design.words.keys_of(family);
         let files = design.files_of(family);
         let all = files.iter().flat_map(|file| file.iter().map(move |setting| (*setting, file)));
         for (setting, file) in all.take(SETTINGS_MAX) {
-            found.extend(internal_topic(setting));
+            found.extend(internal_topic(setting, factor));
             if known.contains_key(&*setting.key) {
                 continue;
             }
@@ -64,7 +64,7 @@ fn is_near(name: &str, key: &str) -> bool {
     name.len().abs_diff(key.len()) <= max && distance(name, key) <= max
 }
 
-fn internal_topic(setting: &RawSetting) -> Option<Finding> {
+fn internal_topic(setting: &RawSetting, factor: usize) -> Option<Finding> {
     // MirrorMaker's keys can start with a cluster's alias or a flow.
     let is_mirror_key =
         |key: &str| setting.family == Some("mirrormaker") && setting.key.ends_with(key);
@@ -76,7 +76,7 @@ fn internal_topic(setting: &RawSetting) -> Option<Finding> {
     };
     Some(Finding::about(&INTERNAL_TOPICS, Some(setting)).explain(
         format!("While any broker is down, some {impact}."),
-        format!("{} = 3\n(If the topic exists, reassign its partitions.)", setting.key),
+        format!("{} = {factor}\n(If the topic exists, reassign its partitions.)", setting.key),
     ))
 }
 

@@ -56,13 +56,23 @@ const QUORUM_KEYS: [&str; 3] =
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let mut found = [files::find(design), servers::find(design), addresses::find(design)].concat();
-    for (group, brokers) in design.groups(BROKER) {
-        let voters = design.of_role(CONTROLLER).filter(|voter| voter.group.as_deref() == group);
-        let cluster = Cluster { design, group, brokers, voters: voters.collect() };
+    for cluster in clusters(design) {
         found.extend(records::find(&cluster).chain(control::find(&cluster)));
         found.extend(domains::find(&cluster));
     }
     found
+}
+
+fn clusters<'a>(design: &'a Design<'a>) -> impl Iterator<Item = Cluster<'a>> {
+    design.groups(BROKER).into_iter().map(|(group, brokers)| {
+        let voters = design.of_role(CONTROLLER).filter(|voter| voter.group.as_deref() == group);
+        Cluster { design, group, brokers, voters: voters.collect() }
+    })
+}
+
+/// The replication factor to advise for the topics of the first cluster.
+pub fn advised_factor(design: &Design<'_>) -> usize {
+    clusters(design).next().map_or(domains::USUAL_FACTOR, |it| domains::safe_factor(&it))
 }
 
 struct Cluster<'a> {

@@ -85,7 +85,8 @@ fn with_three_replicas(
     consequence: &str,
     repro: Reproduction,
 ) -> Finding {
-    let factor = cluster.count(cluster.brokers[0], FACTOR).max(3);
+    let advised = super::domains::safe_factor(cluster);
+    let factor = cluster.count(cluster.brokers[0], FACTOR).max(advised);
     let (added, remark) = match 3_usize.saturating_sub(cluster.brokers.len()) {
         0 => (Some(Vec::new()), ""),
         lacking => (add_processes(cluster.design, BROKER, lacking), "This needs three brokers. "),
@@ -94,7 +95,7 @@ fn with_three_replicas(
     let advice = added.map(|added| [added, sets].concat());
     // With this minimum, an offsets topic with fewer replicas would have none to spare.
     let is_low = cluster.design.all_of(OFFSETS_FACTOR).any(|it| ["1", "2"].contains(&&*it.value));
-    let offsets = if is_low { format!("{OFFSETS_FACTOR} = 3\n") } else { String::new() };
+    let offsets = if is_low { format!("{OFFSETS_FACTOR} = {advised}\n") } else { String::new() };
     let controllers =
         if cluster.voters.is_empty() { "" } else { "Set the factor on the controllers too. " };
     let fix = format!(

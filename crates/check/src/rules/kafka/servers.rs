@@ -64,14 +64,16 @@ pub(super) fn find(design: &Design<'_>) -> Vec<Finding> {
     );
     let (controllers, brokers): (Vec<_>, Vec<_>) =
         files.iter().partition(|file| file.controller_role().is_some());
-    let mut found = Vec::from_iter(brokers.iter().flat_map(|file| internal_topics(file)).flatten());
+    let advised = super::advised_factor(design) as u64;
+    let mut found =
+        Vec::from_iter(brokers.iter().flat_map(|file| internal_topics(file, advised)).flatten());
     if let Some(factor @ 2..) = brokers.iter().filter_map(|file| file.number(FACTOR, 1)).max() {
         found.extend(controllers.iter().filter_map(|file| controller_factor(file, factor)));
     }
     found
 }
 
-fn internal_topics(file: &ServerFile<'_>) -> [Option<Finding>; 2] {
+fn internal_topics(file: &ServerFile<'_>, advised: u64) -> [Option<Finding>; 2] {
     INTERNAL_TOPICS.map(|(factor_key, minimum_key, default, impact)| {
         let factor = file.number(factor_key, INTERNAL_FACTOR_DEFAULT)?;
         // One replica has its own rule.
@@ -82,7 +84,9 @@ fn internal_topics(file: &ServerFile<'_>) -> [Option<Finding>; 2] {
         }
         let (condition, reassign) = ("While any broker is down", "If the topic exists, reassign");
         let fix = match factor {
-            2 => format!("{factor_key} = {}\n({reassign} its partitions.)", minimum + 1),
+            2 => {
+                format!("{factor_key} = {}\n({reassign} its partitions.)", advised.max(minimum + 1))
+            }
             _ => format!("{minimum_key} = {}", factor - 1),
         };
         let consequence = match factor < minimum {

@@ -26,7 +26,14 @@ pub(super) const ASYNCHRONOUS: Rule = Rule {
     severity: Severity::Warning,
     title: "database replication is asynchronous",
     because: "a promoted replica lacks the transactions that it had not received; \
-              semi-synchronous commits wait for a replica, for up to rpl_semi_sync_master_timeout",
+              semi-synchronous commits and Patroni's synchronous_mode wait for a replica",
+};
+pub(super) const UNSYNCED_COMMITS: Rule = Rule {
+    id: "statements/commits-not-synced",
+    severity: Severity::Warning,
+    title: "the database acknowledges commits before they are on disk",
+    because: "a commit survives a power loss only with innodb_flush_log_at_trx_commit = 1, and its \
+              binary log entry only with sync_binlog = 1",
 };
 pub(super) const SHORT_SEMI_SYNC_TIMEOUT: Rule = Rule {
     id: "statements/commits-soon-alone",
@@ -87,8 +94,8 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
     let effective = design.effective_value(primary, SEMI_SYNC);
     let replica = databases.next().filter(|_| !is_semi_sync(design, primary))?;
     let finding = Finding::about(&ASYNCHRONOUS, design.source_of(&effective)).explain(
-        "If the primary fails and a replica is promoted, recently created tables are lost, \
-         although their creation was acknowledged.",
+        "If the primary fails and a replica is promoted, the latest transactions are lost, \
+         although their commits were acknowledged.",
         format!(
             "{SEMI_SYNC} = ON\nrpl_semi_sync_slave_enabled = ON\n(Set both on all servers. MySQL \
              needs a plugin for each.)"
@@ -98,6 +105,28 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
         format!("config.mysql.{SEMI_SYNC}=ON"),
         format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
     ])))
+}
+
+/// The model always syncs both logs, so only the files can show this.
+pub(super) fn unsynced_commits(design: &Design<'_>) -> Vec<Finding> {
+    let keys = [
+        ("innodb_flush_log_at_trx_commit", "the latest commits are lost"),
+        (
+            "sync_binlog",
+            "its binary log lacks commits that it or its replicas have, so they diverge",
+        ),
+    ];
+    let findings = keys.into_iter().flat_map(|(key, impact)| {
+        // MariaDB's InnoDB also syncs each commit with the value 3.
+        let is_safe = move |value: u64| value == 1 || value == 3 && key != "sync_binlog";
+        let is_lax = move |value: &str| value.parse().is_ok_and(|value| !is_safe(value));
+        design.all_of(key).filter(move |setting| is_lax(&setting.value)).map(move |setting| {
+            let consequence = format!("If the primary loses power, {impact}.");
+            Finding::about(&UNSYNCED_COMMITS, Some(setting))
+                .explain(consequence, format!("{key} = 1"))
+        })
+    });
+    findings.collect()
 }
 
 /// Fails the primary while its replicas are isolated, then promotes one of them.

@@ -77,6 +77,7 @@ pub(super) const FAMILY: Family = Family {
         &ONE_DATABASE,
         &LONG_CLIENT_TIMEOUT,
         &databases::ASYNCHRONOUS,
+        &databases::UNSYNCED_COMMITS,
         &ONE_CATALOGD,
         &ONE_STATESTORED,
         &ACTIVE_NOT_CACHED,
@@ -172,6 +173,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(databases::no_read_timeout(design));
         found.extend(databases::no_backup(design));
         found.extend(databases::broken_sessions(design));
+        found.extend(databases::unsynced_commits(design));
+        found.extend(promotable::asynchronous(design));
         found.extend(promotable::none_promotable(design));
         found.extend(promotable::missing_from_url(design));
     }

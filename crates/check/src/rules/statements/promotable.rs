@@ -6,9 +6,10 @@
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 
+use super::databases::ASYNCHRONOUS;
 use super::keys::DATABASE_URL;
 use super::replication::{is_galera, promotion, replicated};
-use crate::design::{Design, Origin};
+use crate::design::Design;
 use crate::finding::{Finding, Rule, Severity};
 use crate::reproduction::{Reproduction, Symptom, Workload, fault, quoted};
 
@@ -64,11 +65,6 @@ pub(super) fn members<'a>(design: &Design<'a>) -> Option<(&'a ProcessSpec, Vec<&
     Some((servers.remove(first.unwrap_or(0)), servers))
 }
 
-/// Whether the importer added this server in place of members whose files are missing.
-fn is_placeholder(design: &Design<'_>, server: &ProcessSpec) -> bool {
-    design.origin != Origin::Scenario && design.host(server) == "database-replica"
-}
-
 /// The databases in the JDBC URL. Without Metastore servers, the clients' setting applies.
 fn jdbc_hosts(design: &Design<'_>) -> Option<EffectiveValue> {
     let readers = design.of_role("metastore").chain(design.of_role("hms-client"));
@@ -93,6 +89,31 @@ pub(super) fn commits_may_block(design: &Design<'_>, server: &ProcessSpec) -> bo
             }
             false => !effective("synchronous_standby_names").is_empty(),
         }
+}
+
+/// Patroni's equivalent of MySQL's asynchronous replication.
+pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
+    const MODE: &str = "synchronous_mode";
+    let (primary, replicas) = members(design).filter(|(primary, _)| has_patroni(primary))?;
+    let mode = design.effective_value(primary, MODE);
+    let names_standbys =
+        !design.effective_value(primary, "synchronous_standby_names").text.is_empty();
+    let may_promote = replicas.iter().any(|replica| blocking_tag(design, replica).is_none());
+    if mode.text == "true" || names_standbys || !may_promote {
+        return None;
+    }
+    let finding = match design.source_of(&mode) {
+        None => {
+            let anchor = design.first_of(&["ttl", "scope", "database", DATABASE_URL]);
+            Finding::missing(&ASYNCHRONOUS, anchor)
+        }
+        setting => Finding::about(&ASYNCHRONOUS, setting),
+    };
+    Some(finding.explain(
+        "If the primary fails and a replica is promoted, the latest transactions are lost, \
+         although their commits were acknowledged.",
+        format!("{MODE} = true\n(In a running cluster, set it with patronictl edit-config.)"),
+    ))
 }
 
 /// Kills the primary but not its host, so that timeouts do not affect the result. The fix also lets
@@ -126,14 +147,14 @@ pub(super) fn none_promotable(design: &Design<'_>) -> Option<Finding> {
     let blocking_tags: Vec<EffectiveValue> =
         replicas.iter().map(|replica| blocking_tag(design, replica)).collect::<Option<_>>()?;
     let (replica, tag) = (replicas.first()?, blocking_tags.first()?);
-    if is_placeholder(design, primary) {
+    if design.is_assumed(primary) {
         return None;
     }
     let own = design.all_of(&tag.name).find(|setting| setting.only.as_ref() == Some(&replica.name));
     let finding = Finding::about(&NONE_PROMOTABLE, own.or_else(|| design.source_of(tag))).explain(
         format!(
-            "Unless the cluster has other members, no replica is promoted when {} fails. Every \
-             Metastore then fails until an operator intervenes.",
+            "Unless the cluster has other members, no replica is promoted when {} fails. Writes \
+             then fail until an operator intervenes.",
             design.host(primary)
         ),
         format!("{NOFAILOVER} = false\n{NOSYNC} = false\n(Set both on {}.)", design.host(replica)),
@@ -156,7 +177,7 @@ pub(super) fn missing_from_url(design: &Design<'_>) -> Option<Finding> {
         [primary].into_iter().chain(replicas).partition(|process| is_listed(&jdbc_hosts, process));
     let successor = unknown.first().filter(|_| !is_galera(design))?;
     let host = |process| {
-        if is_placeholder(design, process) { "another member" } else { design.host(process) }
+        if design.is_assumed(process) { "another member" } else { design.host(process) }
     };
     let hosts = Vec::from_iter(unknown.iter().copied().map(host)).join(" or ");
     let finds_primary = match has_patroni(primary) {

@@ -63,18 +63,49 @@ impl Definition<'_> {
         Ok(())
     }
 
-    fn is_enabled(&self) -> bool {
+    fn is_enabled(&self) -> Result<bool, Diagnostic> {
         let active = self.interpolator.scope.get("COMPOSE_PROFILES").map_or("", |it| &it.text);
-        let profiles = self.all(&["profiles"]).pop().map_or(&[][..], Node::items);
-        let is_active = |name| active.split(',').any(|it| [name, "*"].contains(&it.trim()));
-        profiles.is_empty() || profiles.iter().filter_map(Node::text).any(is_active)
+        // A later file adds to the list.
+        let profiles = self.all(&["profiles"]).into_iter().flat_map(Node::items);
+        let profiles = profiles.map(|node| self.value(node)).collect::<Result<Vec<_>, _>>()?;
+        let is_active = |name: &str| active.split(',').any(|it| [name, "*"].contains(&it.trim()));
+        Ok(profiles.is_empty() || profiles.iter().any(|profile| is_active(&profile.text)))
+    }
+
+    /// The node that a Swarm constraint binds the service to.
+    fn node(&self) -> Result<Option<String>, Diagnostic> {
+        let lists = self.all(&["deploy", "placement", "constraints"]);
+        for constraint in lists.into_iter().flat_map(Node::items) {
+            let constraint = self.value(constraint)?;
+            if let Some((field, name)) = constraint.text.split_once("==")
+                && ["node.hostname", "node.id"].contains(&field.trim())
+                && !constraint.is_unresolved
+            {
+                return Ok(Some(plain_name(name.trim())));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Sets a variable that is listed without a value. Compose omits it unless `.env` has it.
+    fn inherit(&self, name: &str, place: &Place, service: &mut Service) -> Result<(), Diagnostic> {
+        match self.interpolator.inherited(name, place)? {
+            Some(value) => service.set_variable(name, value),
+            None => {
+                service.variables.remove(name);
+                let note = "assuming the shell that runs Compose does not set this variable";
+                service.notes.push(place.note(note));
+            }
+        }
+        Ok(())
     }
 
     fn names(&self, service: &mut Service) -> Result<(), Diagnostic> {
-        if !self.is_enabled() {
+        if !self.is_enabled()? {
             return Ok(());
         }
         service.hosts = vec![service.name.to_lowercase()];
+        service.node = self.node()?;
         let mut names = [self.all(&["hostname"]), self.all(&["container_name"])].concat();
         for (_, network) in self.all(&["networks"]).into_iter().flat_map(Node::entries) {
             names.extend(network.items_at(&["aliases"]).iter().chain(network.get("ipv4_address")));
@@ -107,7 +138,10 @@ impl Definition<'_> {
             match loader.read(&path.text, &path.place)? {
                 Some(file) => {
                     service.variable_files.extend(file.path.clone());
-                    for (name, value) in read_env_file(&file, scope, loader)? {
+                    // A file may use the variables of the earlier ones.
+                    let mut known = service.variables.clone();
+                    known.extend(scope.iter().map(|(name, it)| (name.clone(), it.clone())));
+                    for (name, value) in read_env_file(&file, &known, loader)? {
                         service.set_variable(&name, value);
                     }
                 }
@@ -130,11 +164,13 @@ impl Definition<'_> {
                     _ if node.replaces && node.text().is_none() => {
                         drop(service.variables.remove(name))
                     }
-                    Some(_) => service.set_variable(name, self.value(node)?),
-                    None if !node.is_leaf() => service.fail(malformed(node)),
-                    None => {
-                        service.set_variable(name, self.interpolator.inherited(name, &node.place)?)
+                    Some(_) => {
+                        let number =
+                            node.integer().map(|it| Value::new(it.to_string(), &node.place));
+                        service.set_variable(name, number.map_or_else(|| self.value(node), Ok)?);
                     }
+                    None if !node.is_leaf() => service.fail(malformed(node)),
+                    None => self.inherit(name, &node.place, service)?,
                 }
             }
             for item in environment.items() {
@@ -146,9 +182,7 @@ impl Definition<'_> {
                     Some((name, text)) => {
                         service.set_variable(name, self.interpolator.value(text, &item.place)?);
                     }
-                    None => {
-                        service.set_variable(text, self.interpolator.inherited(text, &item.place)?)
-                    }
+                    None => self.inherit(text, &item.place, service)?,
                 }
             }
         }

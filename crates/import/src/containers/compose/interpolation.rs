@@ -46,12 +46,12 @@ impl Interpolator<'_> {
         Ok(value)
     }
 
-    /// The value of a variable that is listed without one.
-    pub(super) fn inherited(&self, name: &str, place: &Place) -> Result<Value, Diagnostic> {
+    /// The value of a variable that is listed without one, if it has any.
+    pub(super) fn inherited(&self, name: &str, place: &Place) -> Result<Option<Value>, Diagnostic> {
         let mut value = Value::new("", place);
         self.loader.charge(name.len(), place)?;
         self.substitute(name, "", &mut value, 0)?;
-        Ok(value)
+        Ok(self.scope.contains_key(name).then_some(value))
     }
 
     fn append(&self, mut text: &str, value: &mut Value, depth: usize) -> Result<(), Diagnostic> {
@@ -149,7 +149,10 @@ pub(super) fn read_env_file(
         check_count(variables.len(), &place)?;
         let interpolator = Interpolator { scope: &scope, loader };
         let (name, value) = match line.split_once(['=', ':']) {
-            None => (line.trim(), interpolator.inherited(line.trim(), &place)?),
+            None => match interpolator.inherited(line.trim(), &place)? {
+                Some(value) => (line.trim(), value),
+                None => continue,
+            },
             Some((name, bare)) => {
                 let text = &start[line.len() - bare.trim_start().len()..];
                 let value = match quoted(text) {
@@ -171,7 +174,10 @@ pub(super) fn read_env_file(
                 (name.trim(), value)
             }
         };
-        scope.entry(name.to_string()).or_insert_with(|| value.clone());
+        // The outer value wins over the file's, and a later line over an earlier one.
+        if !outer.contains_key(name) {
+            scope.insert(name.to_string(), value.clone());
+        }
         variables.push((name.to_string(), value));
     }
     Ok(variables)

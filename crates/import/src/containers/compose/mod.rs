@@ -58,7 +58,7 @@ fn project_files<'a>(files: &[&'a Parsed<'a>], expansion: &mut Expansion) -> Vec
         _ => {}
     }
     for (file, _) in files.iter().filter(|it| used.iter().all(|own| own.0.path != it.0.path)) {
-        expansion.left_out.push((Place::start_of(&file.path), format!("file {}", file.path)));
+        expansion.omissions.push((Place::start_of(&file.path), format!("file {}", file.path)));
     }
     used
 }
@@ -91,31 +91,57 @@ fn with_bases(
     Ok(layers)
 }
 
+/// The variables of the `.env` beside a Compose file.
+fn project_scope(file: &str, loader: &Loader<'_>) -> Result<Scope, Diagnostic> {
+    match loader.read(".env", &Place::start_of(file))? {
+        Some(file) => Ok(Scope::from_iter(read_env_file(&file, &Scope::new(), loader)?)),
+        None => Ok(Scope::new()),
+    }
+}
+
+/// The documents of the files that `COMPOSE_FILE` selects, if it is set.
+fn selected_roots(scope: &Scope, loader: &Loader<'_>) -> Result<Option<Vec<Node>>, Diagnostic> {
+    let Some(list) = scope.get("COMPOSE_FILE").filter(|list| !list.text.is_empty()) else {
+        return Ok(None);
+    };
+    let separator = scope.get("COMPOSE_PATH_SEPARATOR").map_or(":", |it| &it.text);
+    let mut roots = Vec::new();
+    for name in list.text.split(if separator.is_empty() { ":" } else { separator }) {
+        let hint = "copy it there, or pass the project's files in the order of this list";
+        let missing = || list.place.error("cannot read a file that COMPOSE_FILE lists", hint);
+        let file = loader.read(name, &list.place)?.ok_or_else(missing)?;
+        loader.charge(file.text.len(), &list.place)?;
+        roots.extend(parse_rendered(&file.excerpt.start.file, &file.text)?);
+    }
+    Ok(Some(roots))
+}
+
 fn project_services(
-    files: &[&Parsed<'_>],
+    roots: &[&Node],
+    scope: &Scope,
     loader: &Loader<'_>,
     expansion: &mut Expansion,
 ) -> Result<Vec<Service>, Diagnostic> {
-    let project = Place::start_of(&files[0].0.path);
-    let scope = match loader.read(".env", &project)? {
-        Some(file) => Scope::from_iter(read_env_file(&file, &Scope::new(), loader)?),
-        None => Scope::new(),
-    };
-    let interpolator = Interpolator { scope: &scope, loader };
-    let roots = Vec::from_iter(files.iter().flat_map(|file| &file.1));
+    let interpolator = Interpolator { scope, loader };
     let mut definitions: BTreeMap<&str, Definition<'_>> = BTreeMap::new();
-    for root in &roots {
+    for root in roots {
         for (name, service) in services_of(root) {
+            // `!override` replaces the earlier definition, and `!reset` removes the service.
+            if service.replaces {
+                definitions.remove(name);
+            }
+            if service.is_reset {
+                continue;
+            }
             let (place, layers) = (service.place.clone(), Vec::new());
-            let new =
-                Definition { name, place, layers, roots: &roots, interpolator: &interpolator };
+            let new = Definition { name, place, layers, roots, interpolator: &interpolator };
             let layers = with_bases(service, root, &interpolator)?;
             definitions.entry(name).or_insert(new).layers.extend(layers);
         }
         if let Some(include) = root.get("include") {
             let note = "included files are not read; pass the output of `docker compose config`";
             expansion.notes.push(include.place.note(note));
-            expansion.left_out.push((include.place.clone(), "included Compose files".to_string()));
+            expansion.omissions.push((include.place.clone(), "included Compose files".to_string()));
         }
     }
     let mut definitions = Vec::from_iter(definitions.into_values());
@@ -148,10 +174,15 @@ pub(super) fn services(
     }
     let mut services = Vec::new();
     for files in folders.values() {
-        let files = project_files(files, expansion);
-        if !files.is_empty() {
-            services.extend(project_services(&files, loader, expansion)?);
-        }
+        let scope = project_scope(&files[0].0.path, loader)?;
+        // Files that the user names stand for Compose's `-f`, which overrides the variable.
+        let is_given = files.iter().any(|file| file.0.is_given);
+        let selected = if is_given { None } else { selected_roots(&scope, loader)? };
+        let roots = match &selected {
+            Some(roots) => Vec::from_iter(roots),
+            None => project_files(files, expansion).into_iter().flat_map(|it| &it.1).collect(),
+        };
+        services.extend(project_services(&roots, &scope, loader, expansion)?);
     }
     // With a project for each machine, all of them may call their service `kafka`.
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();

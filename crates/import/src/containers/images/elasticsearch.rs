@@ -123,6 +123,7 @@ pub(super) fn add(found: &[(&Service, &str)], output: &mut Output<'_>) -> Result
     for (service, name) in found {
         let (shared, place) = (settings_of(service, output)?, &service.place);
         output.add_target(FILES[0], service, Form::Plain);
+        output.add_containers("elasticsearch", service);
         output.check_script(service);
         output.check_storage(service, shared.text("path.data"));
         if !is_known(service) {

@@ -12,9 +12,9 @@ use crate::containers::loader::Text;
 use crate::containers::output::{NewFile, Output, generated_path};
 use crate::containers::service::{Service, Value};
 use crate::containers::settings::{Format, Settings, check_count};
+use crate::copies::Usage;
 use crate::flags::{BACKUP_MASTERS, CLUSTER_EXPORT, ENV_FILE, REGIONSERVERS, WORKERS};
 use crate::inputs::FileFlag;
-use crate::secrets::key_without_value;
 use crate::xml;
 
 const HDFS_ROLES: [Role; 5] =
@@ -31,13 +31,18 @@ const NAMED_BY: [(Role, &[&str]); 4] = [
     (Role::Metastore, &METASTORE_URIS),
 ];
 
+/// A service, and the daemons that it runs.
+type Daemons<'a> = (&'a Service, Vec<Role>);
+
 /// The daemons of one system, those that decide its settings first.
 struct System<'a> {
-    daemons: Vec<&'a (&'a Service, Vec<Role>)>,
+    daemons: Vec<&'a Daemons<'a>>,
     /// The settings in the mounted files, and then those in the variables.
     effective: Settings,
     /// What the variables and the images' defaults add to each file.
     added: Vec<(Site, Settings)>,
+    /// The variables of each container.
+    own: Vec<(Site, &'a Daemons<'a>, Settings)>,
 }
 
 impl<'a> System<'a> {
@@ -61,7 +66,13 @@ impl<'a> System<'a> {
         if !output.accept(&flags, &services)? {
             return Ok(None);
         }
-        let mut system = System { daemons, effective: Settings::default(), added: Vec::new() };
+        for (service, own) in &daemons {
+            let names =
+                own.iter().filter(|role| roles.contains(role)).filter_map(|it| it.counted_as());
+            names.for_each(|role| output.add_containers(role, service));
+        }
+        let (effective, added, own) = Default::default();
+        let mut system = System { daemons, effective, added, own };
         for site in sites {
             system.add_mounted(*site, output)?;
             system.add_variables(*site, output)?;
@@ -89,16 +100,30 @@ impl<'a> System<'a> {
             }
             let mut files = files.into_iter();
             let Some((service, file)) = files.next() else { continue };
-            for (other, _) in files.filter(|(_, other)| other.text != file.text) {
-                output.leave_out(&other.place, format!("other versions of {name}"));
-                let note = format!("{name} of {} differs and is not checked", other.label);
-                output.note(&other.place, &format!("{note}; that of {} is used", service.label));
+            self.add_mounted_file(service, (site, name), file, output)?;
+            let (used, simulated) = (output.last_path(), self.effective.0.len());
+            for (other, copy) in files.filter(|(_, other)| other.text != file.text) {
+                self.add_mounted_file(other, (site, name), copy, output)?;
+                self.effective.0.truncate(simulated);
+                // A worker's file lacks the keys of other daemons, which says nothing about them.
+                let is_peer = self.with_role(Role::NameNode).any(|it| std::ptr::eq(it, other));
+                let usage = if is_peer { Usage::Instead(used.clone()) } else { Usage::Last };
+                output.demote_to_copy(other, usage);
             }
-            let path = generated_path(&service.place, &format!("{}/mounted", service.name), name);
-            let text = self.read_mounted(file, output)?;
-            output.add_copy(&path, Some(site.flag), file, text)?;
         }
         Ok(())
+    }
+
+    fn add_mounted_file(
+        &mut self,
+        service: &Service,
+        (site, name): (Site, &str),
+        file: &Text,
+        output: &mut Output<'_>,
+    ) -> Result<(), Diagnostic> {
+        let path = generated_path(&service.place, &format!("{}/mounted", service.name), name);
+        let text = self.read_mounted(file, output)?;
+        output.add_copy(&path, Some(site.flag), file, text)
     }
 
     /// Records a file's settings, and returns its text with lists of servers expanded.
@@ -126,10 +151,11 @@ impl<'a> System<'a> {
     /// Takes each property from the first daemon that sets it.
     fn add_variables(&mut self, site: Site, output: &mut Output<'_>) -> Result<(), Diagnostic> {
         let mut merged = Settings::default();
-        for (service, _) in &self.daemons {
+        for daemon @ (service, _) in self.daemons.clone() {
             output.add_target(site.name, service, variables::form_of(service, site));
             let host = service.hosts.first().unwrap_or(&service.name);
             let own = variables::settings_of(service, site).of_replica(0, host, output.loader)?;
+            let mut shared = Settings::default();
             for (key, value) in own.0 {
                 let text = match SERVER_LISTS.iter().any(|end| key.ends_with(end)) {
                     true => output.directory.expand(&value.text),
@@ -137,20 +163,51 @@ impl<'a> System<'a> {
                     false => value.text.clone(),
                 };
                 output.loader.charge(text.len(), &value.place)?;
-                let is_own = [".id", "hostname"].iter().any(|end| key.ends_with(end));
-                match merged.get(&key) {
-                    Some(first) if first.text != text && !is_own => {
-                        let note = "the containers differ, and the first one's value is used, for";
-                        output.remark(&value.place, note, &key_without_value(&key));
-                    }
-                    Some(_) => {}
-                    None => merged.set(&key, value.with_text(text)),
+                if merged.get(&key).is_none() {
+                    merged.set(&key, value.with_text(&text));
+                }
+                if ![".id", "hostname"].iter().any(|end| key.ends_with(end)) {
+                    shared.0.push((key, value.with_text(text)));
                 }
             }
+            self.own.push((site, daemon, shared));
             check_count(merged.0.len(), &service.place)?;
         }
         self.effective.0.extend(merged.0.iter().cloned());
         self.added.push((site, merged));
+        Ok(())
+    }
+
+    /// Adds a copy of the file at `used` for each container whose variables differ from `merged`.
+    fn add_differing(
+        &self,
+        (site, merged): (Site, &Settings),
+        used: &str,
+        output: &mut Output<'_>,
+    ) -> Result<(), Diagnostic> {
+        let all = Vec::from_iter(self.own.iter().filter(|(own, ..)| *own == site));
+        let is_namenode = |roles: &[Role]| roles.contains(&Role::NameNode);
+        let namenodes = all.iter().filter(|(_, (_, roles), _)| is_namenode(roles));
+        let namenode_keys = BTreeSet::from_iter(namenodes.flat_map(|it| &it.2.0).map(|it| &it.0));
+        for (_, (service, roles), own) in &all {
+            let mut copy = merged.clone();
+            // Only a NameNode is expected to have the keys that another one has.
+            copy.0.retain(|(key, _)| {
+                !is_namenode(roles) || !namenode_keys.contains(key) || own.get(key).is_some()
+            });
+            let mut differs = copy.0.len() < merged.0.len();
+            for (key, value) in own.0.iter().filter(|(key, it)| merged.text(key) != it.text.trim())
+            {
+                copy.set(key, value.clone());
+                differs = true;
+            }
+            if differs {
+                let (owner, place) = (&format!("{}/own", service.name), &service.place);
+                let (flag, name, format) = (site.flag, site.name, Format::Xml);
+                output.add(&NewFile { flag, owner, place, name, format }, &copy)?;
+                output.demote_to_copy(service, Usage::Instead(used.to_string()));
+            }
+        }
         Ok(())
     }
 
@@ -167,10 +224,9 @@ impl<'a> System<'a> {
         }
     }
 
-    /// Notes the containers that no setting names, and the servers that no container has.
+    /// Notes the servers that no container has.
     fn compare_with_settings(&self, output: &mut Output<'_>) -> Result<(), Diagnostic> {
         for (role, starts) in NAMED_BY.iter().filter(|_| !self.daemons[0].1.is_empty()) {
-            let mut named = BTreeSet::new();
             for (key, list) in self
                 .effective
                 .0
@@ -182,22 +238,10 @@ impl<'a> System<'a> {
                     super::check_quorum("journalnode", &[list], output)?;
                 }
                 for host in hosts_in(&list.text) {
-                    let containers = output.directory.resolve(host).to_vec();
                     // The default file system may be a nameservice.
-                    if containers.is_empty() && !key.starts_with("fs.") {
+                    if output.directory.resolve(host).is_empty() && !key.starts_with("fs.") {
                         super::note_outside(list, host, output);
                     }
-                    named.extend(containers.into_iter().next());
-                }
-            }
-            for service in self.with_role(*role) {
-                for host in service.hosts.iter().filter(|host| !named.contains(*host)) {
-                    output.leave_out(&service.place, format!("container {host}"));
-                    output.remark(
-                        &service.place,
-                        "left out containers that no setting names",
-                        host,
-                    );
                 }
             }
         }
@@ -228,10 +272,11 @@ impl<'a> System<'a> {
         let (owner, place) = (&*self.daemons[0].0.name, &self.daemons[0].0.place);
         // Without hdfs-site.xml, the reader would doubt that the default file system is a host.
         for (site, settings) in self.added.iter().filter(|it| !it.1.0.is_empty() || it.0 == HDFS) {
-            output.add(
+            let used = output.add(
                 &NewFile { flag: site.flag, owner, place, name: site.name, format: Format::Xml },
                 settings,
             )?;
+            self.add_differing((*site, settings), &used, output)?;
         }
         let Some((role, flag, name)) = list else { return Ok(()) };
         let row = |service: &'a Service| {

@@ -19,6 +19,25 @@ pub(super) enum Role {
     HiveServer,
 }
 
+impl Role {
+    /// The role of the scenario that needs a server for each such container. ZKFCs and the
+    /// SecondaryNameNode follow from the NameNodes instead.
+    pub(super) const fn counted_as(self) -> Option<&'static str> {
+        Some(match self {
+            Role::Zkfc | Role::Secondary => return None,
+            Role::NameNode => "namenode",
+            Role::JournalNode => "journalnode",
+            Role::DataNode => "datanode",
+            Role::ResourceManager => "resourcemanager",
+            Role::NodeManager => "nodemanager",
+            Role::Master => "hbase-master",
+            Role::RegionServer => "hbase-regionserver",
+            Role::Metastore => "metastore",
+            Role::HiveServer => "hiveserver2",
+        })
+    }
+}
+
 /// The name of each daemon in commands, images and service names.
 const NAMES: [(&str, Role); 11] = [
     ("namenode", Role::NameNode),

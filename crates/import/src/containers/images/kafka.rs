@@ -176,6 +176,11 @@ pub(super) fn add(found: &[(&Service, Image)], output: &mut Output<'_>) -> Resul
     for (service, image) in found {
         let (mut shared, form) = kafka_variables::settings_of(service, *image, output)?;
         output.add_target(FILE, service, form);
+        let is_controller = shared.text(ROLES) == "controller";
+        output.add_containers(
+            if is_controller { "kafka-controller" } else { "kafka-broker" },
+            service,
+        );
         output.check_script(service);
         let folders = shared.get("log.dirs").or(shared.get("log.dir"));
         output.check_storage(service, folders.map_or("", |folders| &folders.text));

@@ -157,6 +157,20 @@ fn add_variables(
     }
 }
 
+/// Adds the settings that a start script writes into the server's file.
+fn add_scripted(service: &Service, settings: &mut Settings) -> Result<(), Diagnostic> {
+    let written = Vec::from_iter(service.written_settings());
+    check_count(written.len(), &service.place)?;
+    for (key, value) in &written {
+        // Different values are in different branches of the script.
+        let is_certain = written.iter().all(|(own, other)| own != key || other.text == value.text);
+        if is_certain && !value.is_unresolved {
+            settings.set(key, value.clone());
+        }
+    }
+    Ok(())
+}
+
 /// Adds what a server has from Kafka's sample file.
 fn add_sample(settings: &mut Settings, place: &Place, output: &mut Output<'_>) {
     for key in INTERNAL_FACTORS {
@@ -204,6 +218,7 @@ pub(super) fn settings_of(
         let note = "a mounted file or a command replaces the settings in the variables of";
         output.remark(&value.place, note, &service.label);
     }
+    add_scripted(service, &mut settings)?;
     for pair in service.command.windows(2).filter(|pair| pair[0].text == "--override") {
         if let Some((key, value)) = assignment(&pair[1]).filter(|it| !it.0.contains(' ')) {
             settings.set(key, value);
@@ -211,13 +226,19 @@ pub(super) fn settings_of(
         }
     }
     let has_sample = [Image::Bitnami, Image::Wurstmeister].contains(&image) || bypasses_script;
-    if image == Image::Apache && settings.0.is_empty() {
+    let has_no_mode =
+        ["process.roles", "zookeeper.connect"].iter().all(|it| settings.get(it).is_none());
+    let edits_sample = image == Image::Apache && bypasses_script && file.is_none() && has_no_mode;
+    if edits_sample || image == Image::Apache && settings.0.is_empty() {
         // Without any setting, this image runs the sample of a single node.
         add_sample(&mut settings, place, output);
         settings.set_default("process.roles", "broker,controller", place);
-        settings.set_default("node.id", "1", place);
-        settings.set_default("controller.quorum.voters", "1@localhost:9093", place);
         settings.set_default("log.dirs", "/tmp/kraft-combined-logs", place);
+        // A script gives each replica its own identity, or they could not be one cluster.
+        if service.hosts.len() == 1 || !service.has_script() {
+            settings.set_default("node.id", "1", place);
+            settings.set_default("controller.quorum.voters", "1@localhost:9093", place);
+        }
     } else if has_sample && file.is_none() {
         add_sample(&mut settings, place, output);
     }

@@ -9,6 +9,7 @@ use crate::containers::dns::{host_of, is_own_address};
 use crate::containers::output::{NewFile, Output};
 use crate::containers::service::{Platform, Service, Value};
 use crate::containers::settings::{Format, Settings};
+use crate::copies::Usage;
 use crate::flags::{CLUSTER_EXPORT, ZOO_CFG};
 use crate::signatures::is_zookeeper_server;
 use crate::zoo_cfg::DYNAMIC_FILE;
@@ -28,6 +29,13 @@ struct Member<'a> {
 impl Member<'_> {
     fn servers(&self) -> impl Iterator<Item = &Value> {
         self.settings.0.iter().filter(|(key, _)| is_zookeeper_server(key)).map(|(_, value)| value)
+    }
+
+    fn differs_from(&self, other: &Member<'_>, output: &Output<'_>) -> bool {
+        let keys = self.settings.0.iter().chain(&other.settings.0).map(|(key, _)| key.as_str());
+        let mut shared = keys.filter(|key| !is_zookeeper_server(key) && !OWN_KEYS.contains(key));
+        shared.any(|key| self.settings.text(key) != other.settings.text(key))
+            || self.listed_hosts(output) != other.listed_hosts(output)
     }
 
     fn listed_hosts(&self, output: &Output<'_>) -> BTreeSet<String> {
@@ -54,7 +62,7 @@ fn name_own_addresses(members: &mut [Member<'_>]) {
     }
 }
 
-/// Requires that the members form one ensemble, and notes how they differ from the first.
+/// Requires that the members form one ensemble.
 fn compare(members: &[Member<'_>], output: &mut Output<'_>) -> Result<(), Diagnostic> {
     let (first, listed) = (&members[0], members[0].listed_hosts(output));
     for member in &members[1..] {
@@ -64,16 +72,6 @@ fn compare(members: &[Member<'_>], output: &mut Output<'_>) -> Result<(), Diagno
                 format!("{} and {} are not in one ZooKeeper ensemble", first.host, member.host);
             let hint = "list all servers in each container, or pass the containers of one cluster";
             return Err(member.service.place.error(message, hint));
-        }
-        let note = "the ZooKeeper servers differ, and the first one's value is used, for";
-        if let Some(value) = member.servers().next().filter(|_| own != listed) {
-            output.remark(&value.place, note, "the list of servers");
-        }
-        for (key, value) in member.settings.0.iter().chain(&first.settings.0) {
-            let is_shared = !is_zookeeper_server(key) && !OWN_KEYS.contains(&key.as_str());
-            if is_shared && member.settings.text(key) != first.settings.text(key) {
-                output.remark(&value.place, note, key);
-            }
         }
     }
     for value in first.servers() {
@@ -112,6 +110,7 @@ pub(super) fn add(found: &[(&Service, Image)], output: &mut Output<'_>) -> Resul
             shared.change(key, |folder| service.on_volumes(folder));
         }
         output.add_target(FILE, service, form);
+        output.add_containers("zookeeper", service);
         output.check_script(service);
         output.check_storage(service, shared.text("dataDir"));
         if !zookeeper_variables::is_known(service) {
@@ -148,5 +147,13 @@ pub(super) fn add(found: &[(&Service, Image)], output: &mut Output<'_>) -> Resul
     }
     let (owner, place) = (members[0].host, &service.place);
     let file = NewFile { flag: ZOO_CFG, owner, place, name: FILE, format: Format::Properties };
-    output.add(&file, &settings).map(drop)
+    let used = output.add(&file, &settings)?;
+    for member in members[1..].iter().filter(|_| !is_unlisted) {
+        if member.differs_from(&members[0], output) {
+            let (owner, place) = (member.host, &member.service.place);
+            output.add(&NewFile { owner, place, ..file }, &member.settings)?;
+            output.demote_to_copy(member.service, Usage::Instead(used.clone()));
+        }
+    }
+    Ok(())
 }

@@ -16,12 +16,28 @@ use crate::containers::service::{Value, plain_name};
 use crate::containers::settings::{Format, Settings, check_count};
 use crate::kafka::MIRROR;
 
+/// Precedes a key on which the connectors disagree. A check rule reports it.
+const DISAGREEMENT: &str = "connectors-differ";
 const KIND: &str = "KafkaMirrorMaker2";
-const PATTERNS: [(&str, &str); 4] = [
+const PATTERNS: [(&str, &str); 6] = [
+    // The deprecated fields come first, so that their successors replace them.
+    ("topicsBlacklistPattern", "topics.exclude"),
+    ("groupsBlacklistPattern", "groups.exclude"),
     ("topicsPattern", "topics"),
     ("topicsExcludePattern", "topics.exclude"),
     ("groupsPattern", "groups"),
     ("groupsExcludePattern", "groups.exclude"),
+];
+
+/// The starts of the keys that only the checkpoint connector reads.
+const CHECKPOINT_KEYS: [&str; 4] =
+    ["sync.group.offsets.", "emit.checkpoints.", "checkpoints.topic.", "refresh.groups."];
+/// The keys that both connectors read, and their defaults. If these differ, the checkpoint
+/// connector looks for offsets or topics where the source connector writes none.
+const SHARED_KEYS: [(&str, &str); 3] = [
+    ("offset-syncs.topic.location", "source"),
+    ("replication.policy.class", "org.apache.kafka.connect.mirror.DefaultReplicationPolicy"),
+    ("replication.policy.separator", "."),
 ];
 
 /// The source and the target cluster of a mirror.
@@ -72,11 +88,22 @@ fn running<'a>(mirror: &'a Node, connector: &str) -> Option<&'a Node> {
 fn add_flow(mirror: &Node, flow: &str, settings: &mut Settings) -> Result<(), Diagnostic> {
     settings.set_default(&format!("{flow}.enabled"), "true", &mirror.place);
     let checkpoints = running(mirror, "checkpointConnector");
-    for connector in checkpoints.into_iter().chain(running(mirror, "sourceConnector")) {
-        config_of(connector)?
-            .0
-            .into_iter()
-            .for_each(|(key, it)| settings.set(&format!("{flow}.{key}"), it));
+    let [source, checkpoint] = [running(mirror, "sourceConnector"), checkpoints]
+        .map(|connector| connector.map_or(Ok(Settings::default()), config_of));
+    let (source, checkpoint) = (source?, checkpoint?);
+    let is_for_checkpoints = |key: &str| CHECKPOINT_KEYS.iter().any(|it| key.starts_with(it));
+    for (config, is_checkpoint) in [(&source, false), (&checkpoint, true)] {
+        for (key, value) in config.0.iter().filter(|it| is_for_checkpoints(&it.0) == is_checkpoint)
+        {
+            settings.set(&format!("{flow}.{key}"), value.clone());
+        }
+    }
+    for (key, default) in SHARED_KEYS.into_iter().filter(|_| checkpoints.is_some()) {
+        let [one, other] = [&source, &checkpoint].map(|it| it.get(key));
+        let text = |value: Option<&Value>| value.map_or(default, |it| it.text.trim()).to_string();
+        if let Some(value) = one.or(other).filter(|_| text(one) != text(other)) {
+            settings.0.push((format!("{DISAGREEMENT}.{key}"), value.clone()));
+        }
     }
     if checkpoints.is_none() {
         for key in ["emit.checkpoints.enabled", "sync.group.offsets.enabled"] {

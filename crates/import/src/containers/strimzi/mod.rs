@@ -43,7 +43,7 @@ const ALLOWED: [&str; 4] = [
     "controller.quorum.election.timeout.ms",
     "controller.quorum.fetch.timeout.ms",
 ];
-/// Further exceptions, in releases that no longer run Kafka 3.
+/// Further exceptions since release 0.48. Kafka 4.0.0 and older also run under earlier releases.
 const ALLOWED_LATER: [&str; 3] =
     ["controller.socket.timeout.ms", "broker.session.timeout.ms", "broker.heartbeat.interval.ms"];
 
@@ -64,13 +64,14 @@ fn config_of(owner: &Node) -> Result<Settings, Diagnostic> {
 /// The settings of a Kafka or ZooKeeper cluster that the operator applies.
 fn applied_config(owner: &Node, output: &mut Output<'_>) -> Result<Settings, Diagnostic> {
     let mut settings = config_of(owner)?;
-    let is_old = owner.text_at(&["version"]).starts_with(['2', '3']);
+    let version = owner.text_at(&["version"]);
+    let is_old = version.starts_with(['2', '3']) || version == "4.0.0";
     let is_ignored = |key: &str| may_be_ignored(key) && (is_old || !ALLOWED_LATER.contains(&key));
     for (key, value) in settings.0.extract_if(.., |(key, _)| is_ignored(key)) {
         output.remark(&value.place, "Strimzi ignores these keys", &key);
     }
     for (key, value) in settings.0.iter().filter(|(key, _)| ALLOWED_LATER.contains(&key.as_str())) {
-        output.remark(&value.place, "assuming a recent Strimzi, since 0.45 ignores", key);
+        output.remark(&value.place, "assuming Strimzi 0.48 or later, since 0.47 ignores", key);
     }
     Ok(settings)
 }

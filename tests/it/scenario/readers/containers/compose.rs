@@ -51,7 +51,7 @@ fn variables_come_from_the_env_file_or_their_defaults() {
 
 #[test]
 fn an_unknown_variable_is_refused_or_noted() {
-    for text in ["${MINIMUM}", "$MINIMUM", ""] {
+    for text in ["${MINIMUM}", "$MINIMUM"] {
         let error = file("compose.yml", with_minimum(text)).unwrap_err();
         assert!(error.starts_with(&line_of("compose.yml", CONFLUENT, "INSYNC")), "{error}");
         assert_contains(&error, "docker compose config");
@@ -101,7 +101,7 @@ fn a_single_broker_does_not_stand_for_three() {
     );
     assert_refused(file("compose.yml", more), "compose.yml:5:9: the replication factor exceeds");
     // With ZooKeeper elsewhere, other machines may have their own files.
-    assert_contains(file("compose.yml", alone).unwrap().toml(), "assuming 3 Kafka brokers");
+    assert_contains(file("compose.yml", alone).unwrap().toml(), "assuming 2 more kafka-broker");
 }
 
 #[test]

@@ -63,8 +63,7 @@ fn replicas_on_one_node_are_named() {
     let pinned =
         CHART.replace("      initContainers:", "      nodeName: n1\n      initContainers:");
     let checked = file("chart.yaml", pinned).unwrap();
-    let expected = "loss of n1, the only node of StatefulSet kafka/kafka";
-    assert!(checked.unassessed().contains(&expected), "{:?}", checked.unassessed());
+    assert_contains(checked.toml(), "[[topology.domain]]\nname = \"n1\"");
 }
 
 #[test]

@@ -1,0 +1,111 @@
+//! Reads the file in which the user states the servers, racks and nodes that other files omit.
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_scenario::syntax::tree::{Entry, Node, Value, read_toml};
+use hadr_scenario::vocabulary::Vocabulary;
+
+use crate::datanodes::{DATANODE, DATANODES_MAX};
+use crate::host_files::HostRow;
+use crate::hosts::NAMES_MAX;
+
+/// The name under which a folder's inventory file is found.
+pub(crate) const FILE_NAME: &str = "hadr-inventory.toml";
+const HOST_LIST: &str = "write a list of hosts, such as [\"host1\", \"host2\"]";
+
+type Hosts = Vec<(String, SourcePos)>;
+
+/// All servers of one role.
+pub(super) struct RoleLine {
+    pub(super) role: &'static str,
+    pub(super) count: usize,
+    /// Empty if the line gives only their number.
+    pub(super) hosts: Hosts,
+    pub(super) place: SourcePos,
+}
+
+#[derive(Default)]
+pub(crate) struct Correction {
+    pub(super) roles: Vec<RoleLine>,
+    pub(crate) racks: Vec<HostRow>,
+    /// Each machine, and the containers that it runs.
+    pub(super) nodes: Vec<(String, Hosts)>,
+}
+
+fn hosts(node: &Node) -> Result<Hosts, SpannedError> {
+    let expected = |what: &str, found: &Node| {
+        let message = format!("expected {what}, found {}", found.kind());
+        SpannedError::at(found.place, message).hint(HOST_LIST)
+    };
+    let (mut hosts, mut seen) = (Vec::new(), BTreeSet::new());
+    for item in node.list().ok_or_else(|| expected("a list", node))? {
+        let host = item.text().ok_or_else(|| expected("a host name", item))?;
+        let host = host.trim().to_ascii_lowercase();
+        if !seen.insert(host.clone()) {
+            return Err(SpannedError::at(item.place, "this host is listed twice")
+                .hint("list each host once"));
+        }
+        hosts.push((host, item.place));
+    }
+    Ok(hosts)
+}
+
+/// The entries below `racks` or `nodes`.
+fn named_lists(entry: &Entry, example: &str) -> Result<Vec<(String, Hosts)>, SpannedError> {
+    let unnamed = || {
+        SpannedError::at(entry.place, "this list needs a name")
+            .hint(format!("write {example} = [\"host1\", \"host2\"]"))
+    };
+    let entries = entry.node.table().ok_or_else(unnamed)?;
+    entries.iter().map(|(name, list)| Ok((name.clone(), hosts(&list.node)?))).collect()
+}
+
+fn role_line(role: &'static str, entry: &Entry) -> Result<RoleLine, SpannedError> {
+    let (count, hosts) = match &entry.node.value {
+        Value::Number(number) => (number.parse().unwrap_or(0), Vec::new()),
+        Value::Text(_) | Value::Flag(_) | Value::List(_) | Value::Table(_) => {
+            let hosts = hosts(&entry.node)?;
+            (hosts.len(), hosts)
+        }
+    };
+    let limit = if role == DATANODE { DATANODES_MAX } else { NAMES_MAX };
+    if !(1..=limit).contains(&count) {
+        return Err(SpannedError::at(entry.node.place, format!("expected 1 to {limit} servers"))
+            .hint(format!("give their number, or {HOST_LIST}")));
+    }
+    Ok(RoleLine { role, count, hosts, place: entry.place })
+}
+
+impl Correction {
+    /// Adds the lines of a file. A role's line replaces that of an earlier file.
+    pub(crate) fn read(
+        &mut self,
+        source: usize,
+        text: &str,
+        vocabulary: &Vocabulary,
+    ) -> Result<(), SpannedError> {
+        let root = read_toml(source, text)?;
+        for (key, entry) in root.table().into_iter().flatten() {
+            match (key.as_str(), vocabulary.role(key)) {
+                ("racks", _) => {
+                    for (rack, hosts) in named_lists(entry, "racks.\"/site1/rack1\"")? {
+                        let row = |(host, at): &(String, _)| HostRow::in_rack(host, &rack, *at);
+                        self.racks.extend(hosts.iter().map(row));
+                    }
+                }
+                ("nodes", _) => self.nodes.extend(named_lists(entry, "nodes.node1")?),
+                (_, Some(role)) => {
+                    self.roles.retain(|line| line.role != role.name);
+                    self.roles.push(role_line(role.name, entry)?);
+                }
+                (_, None) => {
+                    let known = vocabulary.roles.iter().map(|role| role.name);
+                    let known = known.chain(["racks", "nodes"]);
+                    return Err(SpannedError::unknown(entry.place, "role", key, known));
+                }
+            }
+        }
+        Ok(())
+    }
+}

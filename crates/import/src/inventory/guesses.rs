@@ -1,0 +1,117 @@
+//! Presents the guesses of an inventory to the user and to the check rules.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_scenario::SourceSpan;
+use hadr_scenario::reader::raw_settings::RawSetting;
+
+use super::{Basis, Facts, Guess, Inventory, Location, SimulatedServer, StandIn};
+use crate::cluster::NAMENODE;
+use crate::coverage::{ASSUMED_SERVER, AssumedServers, STAND_IN};
+use crate::datanodes::DATANODE;
+use crate::importer::Draft;
+
+/// A longer list is suggested as a number.
+const LISTED_MAX: usize = 5;
+
+fn by_role(inventory: &Inventory) -> BTreeMap<&'static str, Vec<&SimulatedServer>> {
+    let mut roles: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for server in &inventory.servers {
+        roles.entry(server.role).or_default().push(server);
+    }
+    roles
+}
+
+pub(crate) fn assumed_servers(inventory: &Inventory, facts: &Facts) -> Vec<AssumedServers> {
+    let all = by_role(inventory).into_iter().filter_map(|(role, servers)| {
+        let assumed = servers.iter().filter(|server| server.basis.is_assumed());
+        let hosts = Vec::from_iter(assumed.map(|server| server.host.clone()));
+        let is_minimum = hosts.is_empty() && facts.minimums.iter().any(|(own, _)| *own == role);
+        let (total, stand_in) = (servers.len(), servers[0].stand_in);
+        (is_minimum || !hosts.is_empty()).then_some(AssumedServers {
+            role,
+            hosts,
+            total,
+            is_minimum,
+            stand_in,
+        })
+    });
+    all.collect()
+}
+
+/// The hosts that run only assumed servers.
+pub(crate) fn invented_hosts(facts: &Facts) -> Vec<String> {
+    let hosts = facts.hosts().iter();
+    let invented = hosts.filter(|(_, servers)| servers.iter().all(|it| it.basis.is_assumed()));
+    invented.map(|(host, _)| host.clone()).collect()
+}
+
+/// The real hosts of `servers` as a TOML list, with blanks for the others.
+fn host_list(servers: &[&SimulatedServer], invented: &[String]) -> String {
+    if LISTED_MAX < servers.len() {
+        return servers.len().to_string();
+    }
+    let names = (1..).zip(servers).map(|(number, server)| {
+        let is_label = server.basis == Basis::Unnamed
+            || server.host.starts_with("unknown-")
+            || invented.contains(&server.host);
+        if is_label { format!("\"HOST{number}\"") } else { format!("\"{}\"", server.host) }
+    });
+    format!("[{}]", Vec::from_iter(names).join(", "))
+}
+
+/// One entry for each role with assumed servers, and for missing workers, racks and nodes.
+pub(crate) fn guesses(inventory: &Inventory, draft: &Draft<'_>, lacks_nodes: bool) -> Vec<Guess> {
+    let (facts, roles) = (&draft.cluster.facts, by_role(inventory));
+    let (invented, mut guesses) = (invented_hosts(facts), Vec::new());
+    let mut reasons = BTreeSet::new();
+    for (role, all) in &roles {
+        // A line of the inventory file concerns the first cluster.
+        let servers = &Vec::from_iter(all.iter().copied().filter(|it| it.group == all[0].group));
+        let assumed = servers.iter().find_map(|server| match (server.basis, server.stand_in) {
+            (_, Some(StandIn::Support)) | (Basis::Named | Basis::Unnamed, _) => None,
+            (Basis::Assumed(reason), _) => Some((reason, &server.at)),
+        });
+        let is_minimum = facts.minimums.iter().any(|(own, _)| own == role);
+        let (reason, value) = match assumed {
+            // A companion shares the line and the reason of the server that it follows.
+            Some((reason, at)) if reasons.insert((reason, at, &servers[0].host)) => {
+                (reason, host_list(servers, &invented))
+            }
+            None if is_minimum => ("the export gives only a minimum", servers.len().to_string()),
+            Some(_) | None => continue,
+        };
+        let key = if servers[0].stand_in == Some(StandIn::For("etcd")) { "etcd" } else { role };
+        guesses.push(Guess { role: Some(role), reason, line: format!("{key} = {value}") });
+    }
+
+    let is_real = |role| roles.get(role).is_some_and(|all| all[0].stand_in.is_none());
+    if is_real(NAMENODE) && !is_real(DATANODE) {
+        let line = format!("{DATANODE} = [\"HOST1\", \"HOST2\", \"HOST3\"]");
+        guesses.push(Guess { role: Some(DATANODE), reason: "no file lists the DataNodes", line });
+    }
+    let mut named = inventory.servers.iter().filter(|server| server.basis == Basis::Named);
+    let Some(SimulatedServer { host, .. }) = named.next() else { return guesses };
+    if lacks_nodes {
+        let line = format!("nodes.NODE1 = [\"{host}\", \"CONTAINER2\"]");
+        guesses.push(Guess { role: None, reason: "no file says where the containers run", line });
+    } else if facts.hosts().iter().all(|(host, _)| draft.table.place(host).is_none()) {
+        let line = format!("racks.\"/SITE1/RACK1\" = [\"{host}\", \"HOST2\"]");
+        guesses.push(Guess { role: None, reason: "no file gives the racks", line });
+    }
+    guesses
+}
+
+/// Tells the check rules which servers are assumed or stand-ins. These precede all other settings.
+pub(crate) fn markers(inventory: &Inventory) -> Vec<RawSetting> {
+    let markers = inventory.servers.iter().filter_map(|server| {
+        let assumed = server.basis.is_assumed().then_some(ASSUMED_SERVER);
+        let key = server.stand_in.map(|_| STAND_IN).or(assumed)?;
+        let Location { file, line } = server.at.clone();
+        let at = SourceSpan { file, line, column: 1, width: 1 };
+        let mut marker = RawSetting::new(key, server.host.clone(), at);
+        (marker.family, marker.only) = (Some("import"), Some(server.role.to_string()));
+        Some(marker)
+    });
+    markers.collect()
+}

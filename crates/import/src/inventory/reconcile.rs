@@ -1,0 +1,433 @@
+//! Turns the readers' facts and the user's corrections into the servers of the scenario.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+
+use super::correction::{Correction, RoleLine};
+use super::facts::{Facts, Installed, LockStore, Need, Reference, Server};
+use super::gaps::{self, Hosts};
+use super::{Basis, Contradiction, Fact, Fate, Inventory, Location, SimulatedServer, StandIn};
+use crate::cluster::{ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
+use crate::containers::Container;
+use crate::datanodes::DATANODE;
+use crate::hive::DATABASE;
+use crate::importer::Draft;
+use crate::options::Line;
+use crate::same_host;
+
+/// More daemons beside another role would not change a failover.
+const BESIDE_MAX: usize = 12;
+/// The roles that a further server can join without a change of the settings, and a role that each
+/// needs.
+const OPEN_ROLES: [(&str, &str); 6] = [
+    (DATANODE, NAMENODE),
+    ("nodemanager", "resourcemanager"),
+    ("hbase-master", "hbase-regionserver"),
+    ("hbase-regionserver", "hbase-master"),
+    ("hiveserver2", "metastore"),
+    ("impalad", "catalogd"),
+];
+
+/// Completes the draft's servers, and accounts for every fact.
+pub(crate) fn reconcile(draft: &mut Draft<'_>) -> Result<Inventory, SpannedError> {
+    let (facts, mut correction) = (take(&mut draft.cluster.facts), take(&mut draft.correction));
+    let mut ledger = Ledger { draft, facts, inventory: Inventory::default() };
+    let primary = ledger.hosts_of(DATABASE).into_iter().next();
+
+    ledger.mark_unconfirmed();
+    ledger.place_lock_store(&mut correction);
+    for line in &correction.roles {
+        ledger.correct(line)?;
+    }
+    ledger.fill_gaps();
+    // Settings refer to the databases by number, and the first is the primary.
+    primary.inspect(|host| ledger.facts.put_first(DATABASE, host));
+
+    ledger.resolve_references();
+    ledger.compare_with_containers();
+    ledger.place_on_nodes(&correction)?;
+    Ok(ledger.finish())
+}
+
+struct Ledger<'a, 'b> {
+    draft: &'a mut Draft<'b>,
+    facts: Facts,
+    inventory: Inventory,
+}
+
+fn servers_text(count: usize, role: &str) -> String {
+    format!("{count} {role} server{}", if count == 1 { "" } else { "s" })
+}
+
+impl Ledger<'_, '_> {
+    fn of_role(&self, role: &str) -> impl Iterator<Item = (&String, &Server)> {
+        self.facts.servers().filter(move |(_, server)| server.role == role)
+    }
+
+    fn hosts_of(&self, role: &str) -> Vec<String> {
+        self.of_role(role).map(|(host, _)| host.clone()).collect()
+    }
+
+    fn record(&mut self, Reference { role, host, place }: Reference, fate: Fate) {
+        let at = self.draft.locate(place);
+        self.inventory.other_facts.push(Fact { role, host, at, fate });
+    }
+
+    /// Records that a line disagrees with the servers of `role` that are simulated.
+    fn contradict(&mut self, role: &str, other: (Location, String)) {
+        let place = self.of_role(role).next().map(|(_, server)| server.place).unwrap_or_default();
+        let simulated = format!("gives {}", servers_text(self.of_role(role).count(), role));
+        let sides = [(self.draft.locate(place), simulated), other];
+        self.inventory.contradictions.push(Contradiction { sides, is_checked: false });
+    }
+
+    /// Counts a server as assumed if only a setting implies it.
+    fn mark_unconfirmed(&mut self) {
+        let doubts = take(&mut self.facts.unconfirmed).into_iter();
+        let mut doubts = Vec::from_iter(doubts.map(|(it, reason)| (it.role, it.host, reason)));
+        let unseen = self.draft.inputs.containers.unseen.iter();
+        doubts.extend(unseen.map(|(role, host)| (*role, host.clone(), "no container runs it")));
+        for Installed { role, hosts, place } in take(&mut self.facts.installed) {
+            // Only the number is reliable, because a host group may have no real host names.
+            let mut missing = self.hosts_of(role);
+            let surplus = missing.len().saturating_sub(hosts.len());
+            missing.retain(|host| hosts.iter().all(|own| !same_host(own, host)));
+            for host in missing.into_iter().rev().take(surplus) {
+                let note = format!("assuming a {role} on {host}, where the export installs none");
+                self.draft.note(place, &note);
+                doubts.push((role, host, "the export does not install it"));
+            }
+        }
+        for (role, name, reason) in doubts {
+            let hosts = self.facts.hosts.iter_mut().filter(|(host, _)| same_host(host, &name));
+            for server in hosts.flat_map(|(_, servers)| servers).filter(|it| it.role == role) {
+                server.basis = Basis::Assumed(reason);
+            }
+        }
+    }
+
+    /// The model of Patroni keeps its lock in ZooKeeper, which therefore runs on the store's hosts.
+    fn place_lock_store(&mut self, correction: &mut Correction) {
+        let Some(LockStore { product, endpoints, place }) = self.facts.lock_store.take() else {
+            return;
+        };
+        if self.facts.expects(ZOOKEEPER) {
+            let reason = "Patroni's lock is simulated in the ZooKeeper ensemble of the other files";
+            for (host, at) in &endpoints {
+                self.facts.state_unmodelled(product, (host, *at), reason);
+            }
+            self.draft.note(place, reason);
+            self.draft.cluster.unassessed.push((place, format!("Patroni's {product}")));
+            return;
+        }
+        // Patroni learns of all members from any endpoint. Another etcd may be that of Kubernetes.
+        let mut members =
+            Vec::from_iter(self.of_role(product).map(|(h, it)| (h.clone(), it.place)));
+        let is_called = |host: &str| endpoints.iter().any(|(own, _)| same_host(own, host));
+        let is_described = members.iter().any(|(host, _)| is_called(host));
+        if is_described {
+            endpoints.iter().for_each(|(host, at)| self.facts.refer(product, host, *at));
+        } else {
+            members = endpoints;
+        }
+        for (host, at) in &members {
+            let server = Server::new(ImportedProcess::new(ZOOKEEPER), Basis::Named, *at);
+            self.facts.add(host, Server { stand_in: Some(StandIn::For(product)), ..server });
+        }
+        if !is_described {
+            // The user knows these servers by their own product's name.
+            let is_only_store = !self.facts.expects(product);
+            let lines =
+                correction.roles.iter_mut().filter(|it| it.role == product && is_only_store);
+            lines.for_each(|line| line.role = ZOOKEEPER);
+            self.facts.lack(ZOOKEEPER, &gaps::LOCK_STORE, place);
+        }
+        self.facts.lock_store = Some(LockStore { product, endpoints: Vec::new(), place });
+    }
+
+    /// Makes the servers of a role those that the user's line states.
+    fn correct(&mut self, line: &RoleLine) -> Result<(), SpannedError> {
+        let RoleLine { role, count, place, .. } = *line;
+        let first_need = self.facts.needs.iter().find(|need| need.role == role);
+        // With several clusters, the line concerns the first.
+        let first = self.of_role(role).next().map(|(_, server)| &server.group);
+        let group = first.or(first_need.map(|need| &need.group)).cloned().flatten();
+        let is_own = |server: &Server| server.role == role && server.group == group;
+        let is_open = OPEN_ROLES.iter().any(|it| it.0 == role && self.facts.expects(it.1));
+        if !self.facts.expects(role) && !is_open {
+            let message = format!("the other files describe no system with the role {role}");
+            return Err(SpannedError::at(place, message)
+                .hint("pass that system's configuration files too, or remove this line"));
+        }
+
+        let mut unused = Vec::new();
+        for (host, at) in &line.hosts {
+            unused.push((self.draft.table.host(host, *at)?, *at));
+        }
+        let (mut known, mut unlisted) = (0, None);
+        for (host, servers) in &mut self.facts.hosts {
+            for server in servers.iter_mut().filter(|server| is_own(server)) {
+                known += 1;
+                match unused.iter().position(|(name, _)| same_host(name, host)) {
+                    Some(at) if server.basis.is_assumed() => {
+                        (server.basis, server.place) = (Basis::Named, unused.remove(at).1);
+                    }
+                    Some(at) => self.facts.references.push({
+                        let (host, place) = unused.remove(at);
+                        Reference { role, host, place }
+                    }),
+                    None if server.basis.is_assumed() => {
+                        (server.basis, server.place) = (Basis::Unnamed, place);
+                    }
+                    None if line.hosts.is_empty() || server.basis == Basis::Unnamed => {}
+                    None => unlisted = Some((host.clone(), server.place)),
+                }
+            }
+        }
+        let needs = self.facts.needs.extract_if(.., |it| it.role == role && it.group == group);
+        let needs = Vec::from_iter(needs);
+        self.facts.minimums.retain(|(own, _)| *own != role);
+        let stated = (self.draft.locate(place), format!("states {}", servers_text(count, role)));
+        if let Some((host, at)) = unlisted {
+            let named = (self.draft.locate(at), format!("puts a {role} server on {host}"));
+            let sides = [named, (stated.0, "does not list that host".to_string())];
+            self.inventory.contradictions.push(Contradiction { sides, is_checked: false });
+            self.facts.needs.extend(needs);
+            return Ok(());
+        }
+        let at_least = needs.iter().map(|need| need.at_least).max().unwrap_or(0);
+        if count < known.max(at_least) || known < count && needs.is_empty() && !is_open {
+            // The contradiction cites what is simulated, so the gaps are filled first.
+            needs.iter().for_each(|need| self.fill(need));
+            self.contradict(role, stated);
+            return Ok(());
+        }
+
+        unused.reverse();
+        while unused.last().is_some_and(|(host, at)| self.facts.name_host(role, host, *at)) {
+            unused.pop();
+        }
+        let plain = Need { group: group.clone(), ..Need::new(role, &gaps::UNLISTED, place) };
+        let (last, others) = needs.split_last().unwrap_or((&plain, &[]));
+        let mut remaining = count - known;
+        for (need, share) in others.iter().map(|it| (it, Some(it))).chain([(last, None)]) {
+            let share = share.map_or(remaining, |need| self.missing(need).min(remaining));
+            remaining -= share;
+            for _ in 0..share {
+                match unused.pop() {
+                    Some((host, at)) => self.add(need, Some(host), Basis::Named, at),
+                    None => self.add(need, None, Basis::Unnamed, place),
+                }
+            }
+        }
+        needs.iter().for_each(|need| self.drop_template(need));
+        Ok(())
+    }
+
+    fn present(&self, need: &Need) -> usize {
+        self.of_role(need.role).filter(|(_, server)| server.group == need.group).count()
+    }
+
+    fn missing(&self, need: &Need) -> usize {
+        let known = need.known.unwrap_or_else(|| self.present(need));
+        let is_closed = 0 < known && !need.gap.is_padded;
+        if is_closed { 0 } else { need.gap.count.max(need.at_least).saturating_sub(known) }
+    }
+
+    /// Fills the gaps in the order of the files, since one may lie beside the servers of another.
+    fn fill_gaps(&mut self) {
+        take(&mut self.facts.needs).iter().for_each(|need| self.fill(need));
+    }
+
+    fn fill(&mut self, need: &Need) {
+        let (assumed, before) = (Basis::Assumed(need.gap.reason), self.present(need));
+        if let Hosts::Beside(role) = need.gap.hosts {
+            let mut seen = BTreeSet::from_iter(self.hosts_of(need.role));
+            let others = self.of_role(role).filter(|(host, _)| seen.insert(host.to_string()));
+            let others = Vec::from_iter(others.map(|(host, it)| (host.clone(), it.clone())));
+            let is_sampled = !need.gap.is_companion;
+            let step = if is_sampled { others.len().div_ceil(BESIDE_MAX).max(1) } else { 1 };
+            for (host, other) in others.into_iter().step_by(step) {
+                match need.gap.is_companion {
+                    true => self.add(need, Some(host), other.basis, other.place),
+                    false => self.add(need, Some(host), assumed, need.place),
+                }
+            }
+        } else {
+            (0..self.missing(need)).for_each(|_| self.add(need, None, assumed, need.place));
+        }
+        self.drop_template(need);
+        let added = self.present(need) - before;
+        if 0 < added && !need.gap.is_companion {
+            let more = if before == 0 { "" } else { " more" };
+            let servers = servers_text(added, need.role).replacen(' ', &format!("{more} "), 1);
+            self.draft.note(need.place, &format!("{}; assuming {servers}", need.gap.reason));
+        }
+    }
+
+    /// Adds one server for a need, on a new host unless `host` is given.
+    fn add(&mut self, need: &Need, host: Option<String>, basis: Basis, place: SourcePos) {
+        let number = self.present(need) + 1;
+        let name = need.prefix.as_ref().map(|prefix| format!("{prefix}{number}"));
+        let host = host.unwrap_or_else(|| self.new_host(need, number, name.as_deref()));
+        if let Some((template, name)) = need.template.as_ref().zip(name.as_ref()) {
+            for (_, lines) in &mut self.draft.settings {
+                let own = lines.iter().filter(|line| line.only.as_ref() == Some(template));
+                let copies = Vec::from_iter(own.map(|line| Line {
+                    only: Some(name.clone()),
+                    value: line.value.replace(template, name),
+                    ..line.clone()
+                }));
+                lines.extend(copies);
+            }
+        }
+        let store = self.facts.lock_store.as_ref().filter(|_| need.role == ZOOKEEPER);
+        // The user's own list of DataNodes makes them part of the assessment.
+        let is_support = need.gap.is_support && (basis.is_assumed() || need.gap.is_companion);
+        let stand_in = store
+            .map(|store| StandIn::For(store.product))
+            .or(is_support.then_some(StandIn::Support));
+        let process = ImportedProcess { role: need.role, name, group: need.group.clone() };
+        self.facts.add(&host, Server { stand_in, ..Server::new(process, basis, place) });
+    }
+
+    fn new_host(&self, need: &Need, number: usize, process: Option<&str>) -> String {
+        let runs_role = |host: &str| self.of_role(need.role).any(|(own, _)| own == host);
+        let label = match (need.gap.hosts, process) {
+            (Hosts::Single(name), _) if !runs_role(name) => name.to_string(),
+            (Hosts::Single(stem) | Hosts::Numbered(stem), _) => format!("{stem}{number}"),
+            (Hosts::AfterProcess, Some(name)) => format!("unknown-{name}"),
+            (Hosts::AfterProcess | Hosts::Beside(_), _) => format!("unknown-{}{number}", need.role),
+        };
+        // An assumed server on one of the user's hosts would invent a shared failure.
+        let is_real = self.facts.servers().any(|it| *it.0 == label && it.1.basis == Basis::Named);
+        if is_real { format!("unknown-{label}") } else { label }
+    }
+
+    fn drop_template(&mut self, need: &Need) {
+        for (_, lines) in self.draft.settings.iter_mut().filter(|_| need.template.is_some()) {
+            lines.retain(|line| line.only != need.template);
+        }
+    }
+
+    fn is_unmodelled(&self, role: &str, host: &str) -> bool {
+        self.facts.unmodelled.iter().any(|(it, _)| it.role == role && same_host(&it.host, host))
+    }
+
+    /// The servers of `role` in the files, whether they are simulated or not.
+    fn stated_count(&self, role: &str) -> usize {
+        let unmodelled = self.facts.unmodelled.iter().filter(|(it, _)| it.role == role);
+        self.of_role(role).count() + unmodelled.count()
+    }
+
+    /// Another name may be an alias or a load balancer, so only a longer list is a contradiction.
+    fn resolve_references(&mut self) {
+        let mut lists: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+        for reference in take(&mut self.facts.references) {
+            let Reference { role, host, place } = &reference;
+            lists.entry((*role, *place)).or_default().insert(host.clone());
+            let is_known = self.of_role(role).any(|(own, _)| same_host(own, host));
+            let unknown = Fate::Excluded("no other line places it, so it may be an alias");
+            let is_merged = is_known || self.is_unmodelled(role, host);
+            self.record(reference, if is_merged { Fate::Merged } else { unknown });
+        }
+        for ((role, place), hosts) in lists {
+            if self.stated_count(role) < hosts.len() {
+                let says = format!("lists {}", servers_text(hosts.len(), role));
+                self.contradict(role, (self.draft.locate(place), says));
+            }
+        }
+    }
+
+    /// Accounts for each container, and requires a server for each that runs a known daemon.
+    fn compare_with_containers(&mut self) {
+        let containers = &self.draft.inputs.containers.containers;
+        let mut by_role: BTreeMap<&str, Vec<&Container>> = BTreeMap::new();
+        for container in containers {
+            by_role.entry(container.role).or_default().push(container);
+        }
+        for (role, containers) in by_role {
+            let is_unknown = role == Container::UNKNOWN_ROLE;
+            let hosts = self.facts.servers().filter(|(_, it)| is_unknown || it.role == role);
+            let hosts = hosts.filter(|(_, server)| server.basis == Basis::Named);
+            let hosts = BTreeSet::from_iter(hosts.map(|(host, _)| host.clone()));
+            // A server may be named after the machine whose address it advertises.
+            let has_enough = !is_unknown && containers.len() <= self.stated_count(role);
+            let mut surplus = None;
+            for Container { role, names, at, .. } in &containers {
+                let names = Vec::from_iter(names.iter().map(|name| self.draft.table.name(name)));
+                let is_named = |host: &String| names.iter().any(|name| same_host(name, host));
+                let fate = match (has_enough || hosts.iter().any(is_named), is_unknown) {
+                    (true, _) => Fate::Merged,
+                    (false, true) => Fate::Excluded("it runs no daemon that these files describe"),
+                    (false, false) => {
+                        surplus.get_or_insert(at.clone());
+                        Fate::Excluded("no setting names it")
+                    }
+                };
+                let fact = Fact { role, host: names[0].clone(), at: at.clone(), fate };
+                self.inventory.other_facts.push(fact);
+            }
+            if let Some(at) = surplus {
+                let says = format!("brings their containers to {}", containers.len());
+                self.contradict(role, (at, says));
+            }
+        }
+    }
+
+    /// Groups the hosts by the machines to which their containers are bound.
+    fn place_on_nodes(&mut self, correction: &Correction) -> Result<(), SpannedError> {
+        let mut node_of = BTreeMap::new();
+        let host_of = |name: &str| {
+            let name = self.draft.table.name(name);
+            self.facts.hosts.iter().map(|(host, _)| host).find(|host| same_host(host, &name))
+        };
+        for Container { names, node, .. } in &self.draft.inputs.containers.containers {
+            if let Some(node) = node {
+                node_of.extend(names.iter().find_map(|it| host_of(it)).map(|host| (host, node)));
+            }
+        }
+        for (node, containers) in &correction.nodes {
+            for (name, place) in containers {
+                let unknown = || {
+                    let message = format!("no server runs in \"{}\"", shortened(name));
+                    SpannedError::at(*place, message).hint("use a host name from the report")
+                };
+                node_of.insert(host_of(name).ok_or_else(unknown)?, node);
+            }
+        }
+        let mut nodes: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for (host, node) in node_of {
+            nodes.entry(sanitize_name(node)).or_default().push(host.clone());
+        }
+        self.facts.nodes = nodes.into_iter().collect();
+        Ok(())
+    }
+
+    fn finish(mut self) -> Inventory {
+        for (reference, reason) in take(&mut self.facts.unmodelled) {
+            self.record(reference, Fate::Excluded(reason));
+        }
+        let containers = &self.draft.inputs.containers.containers;
+        let servers = self.facts.servers().map(|(host, server)| {
+            let Server { role, basis, place, stand_in, .. } = *server;
+            // Some containers reach the readers as bare host names, without a generated line.
+            let is_own = |it: &&Container| it.role == role && it.names[0] == *host;
+            let mut own = containers.iter().filter(|_| place == SourcePos::default());
+            let at = own.find(is_own).map_or_else(|| self.draft.locate(place), |it| it.at.clone());
+            SimulatedServer {
+                role,
+                host: host.clone(),
+                group: server.group.clone(),
+                basis,
+                at,
+                stand_in,
+            }
+        });
+        self.inventory.servers = servers.collect();
+        self.draft.cluster.facts = self.facts;
+        self.inventory
+    }
+}

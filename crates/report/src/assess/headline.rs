@@ -1,0 +1,135 @@
+//! The answer in a few sentences: the worst failure, what the changes gain, and what blocks a pass.
+
+use hadr_assess::ClusterAssessment;
+use hadr_assess::outcome::Outcome;
+use hadr_check::Severity;
+use hadr_check::internal::count_mistakes;
+
+use super::rows::{Row, duration, known_rto, rows};
+use super::wording::{self, capitalised, counted, some};
+use crate::check::coverage;
+use crate::compare::figures::targets;
+use crate::evidence::Evidence;
+
+pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
+    let mut rows = rows(assessment);
+    // The failure of assumed servers leads only if the files show no others.
+    if rows.iter().any(|row| !row.is_assumed) {
+        rows.retain(|row| !row.is_assumed);
+    }
+    let sentences = [
+        assessment.is_interim.then(|| "Provisional:".to_string()),
+        Some(worst_failure(assessment, &rows)),
+        data_loss(assessment, &rows),
+        gain(assessment, &rows),
+        verdict(assessment),
+        Some(findings(assessment)),
+    ];
+    Vec::from_iter(sentences.into_iter().flatten().chain(gaps(assessment))).join(" ")
+}
+
+fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> String {
+    let measured =
+        rows.iter().filter(|row| known_rto(row.now).is_some() || row.now.needs_operator());
+    let worst = measured.rev().max_by_key(|row| (row.now.needs_operator(), known_rto(row.now)));
+    let Some(row) = worst else {
+        let reason = rows.iter().find_map(|row| row.now.not_measured.as_ref());
+        let reason = reason.map(|reason| format!(", because {reason}")).unwrap_or_default();
+        return format!("No failure could be measured{reason}.");
+    };
+    match known_rto(row.now).filter(|_| !row.now.needs_operator()) {
+        Some(rto) => format!("The slowest recovery takes {}, {}.", duration(rto), row.condition()),
+        None => {
+            let system = wording::system(assessment, &row.now.headline.rto_service);
+            let condition = capitalised(&row.condition());
+            format!("{condition}, {system} stays down until an operator acts.")
+        }
+    }
+}
+
+fn data_loss(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<String> {
+    // One service's unknown RPO must not hide another's loss.
+    let is_lossy = |row: &&Row<'_>| row.now.loses_data() || !row.now.lossy_services.is_empty();
+    let row = rows.iter().find(is_lossy)?;
+    let of = wording::systems(assessment, &row.now.lossy_services);
+    let of = if of.is_empty() { of } else { format!(" of {of}") };
+    Some(format!("Acknowledged writes{of} are lost {}.", row.condition()))
+}
+
+fn gain(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<String> {
+    let before = rows.iter().filter_map(|row| known_rto(row.now)).max()?;
+    // Another failure of the same host may be the slowest once the changes are made.
+    let after = assessment.advice.after.iter().zip(&assessment.failures);
+    let after = after.filter(|(_, failure)| rows[0].is_assumed || !failure.is_assumed);
+    let after = after.filter_map(|(outcome, _)| known_rto(outcome)).max()?;
+    let (subject, ending) = match assessment.advice.changes.len() {
+        1 => ("One change".to_string(), "s"),
+        count => (format!("{count} changes"), ""),
+    };
+    let [from, to] = [before, after].map(duration);
+    if after < before && from != to {
+        return Some(format!("{subject} cut{ending} the worst recovery time from {from} to {to}."));
+    }
+    let is_faster = |row: &&Row<'_>| {
+        row.after.is_some_and(|after| row.now.headline.is_slower_than(&after.headline))
+    };
+    let faster = rows.iter().find(is_faster)?;
+    Some(format!("{subject} shorten{ending} the recovery {}.", faster.condition()))
+}
+
+fn verdict(assessment: &ClusterAssessment<'_>) -> Option<String> {
+    let ClusterAssessment { outcomes, advice, targets: goal, .. } = assessment;
+    let all = outcomes.iter().filter(|outcome| goal.cover(outcome.class)).count();
+    let met = |all: &[Outcome]| {
+        all.iter().filter(|one| goal.cover(one.class) && one.meets(goal) == Some(true)).count()
+    };
+    let (now, after) = (met(outcomes), met(&advice.after));
+    let is_provisional = outcomes.iter().any(|outcome| outcome.verdict(goal).is_provisional());
+    let meets = if is_provisional { "provisionally meets" } else { "meets" };
+    let mut text = format!("The cluster {meets} {} in {now} of {all} failures", targets(goal));
+    if is_provisional && wording::evidence(outcomes, goal) == Some(Evidence::Confirmed) {
+        text += " (a miss is confirmed)";
+    }
+    if !advice.after.is_empty() && after != now {
+        text += &format!("; with the changes below, in {after}");
+    }
+    (0 < all).then(|| text + ".")
+}
+
+/// The findings of the checks. The dependency graph can miss what the simulation shows.
+fn findings(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { risks, impacts, outcomes, inspection, .. } = assessment;
+    let count = |severity| count_mistakes(&risks.findings, severity);
+    let critical = counted(count(Severity::Lethal), "critical risk", "critical risks");
+    let warnings = counted(count(Severity::Warning), "warning", "warnings");
+    let points = Vec::from_iter(impacts.iter().filter(|impact| impact.is_single_point()));
+    if points.is_empty() && outcomes.iter().any(Outcome::needs_operator) {
+        return format!("Found {critical} and {warnings}.");
+    }
+    let number = counted(points.len(), "single point of failure", "single points of failure");
+    let limits = inspection.source.coverage();
+    let qualifier = match (points.first(), limits.assumed_placement) {
+        (Some(worst), _) => format!(", which can stop {}", some(&worst.services, 3)),
+        // Assumed servers and hosts may hide one.
+        (None, Some(placement)) => format!(", if {placement}"),
+        (None, None) if coverage::assumed(&limits).is_some() => {
+            " among the servers in the files".to_string()
+        }
+        (None, None) => String::new(),
+    };
+    format!("Found {critical}, {warnings} and {number}{qualifier}.")
+}
+
+/// What keeps the result from being a pass, besides a risk or a miss.
+fn gaps(assessment: &ClusterAssessment<'_>) -> impl Iterator<Item = String> {
+    let ClusterAssessment { untested, broken_services, inspection, .. } = assessment;
+    let broken = capitalised(&wording::systems(assessment, broken_services));
+    let is_contradicted = !inspection.source.coverage().inventory.contradictions.is_empty();
+    let sentences = [
+        (!broken.is_empty())
+            .then(|| format!("{broken} fails even without a fault, so the figures leave it out.")),
+        (!untested.is_empty()).then(|| format!("Not tested: {}.", untested.join(", "))),
+        is_contradicted.then(|| "The files contradict each other.".to_string()),
+    ];
+    sentences.into_iter().flatten()
+}

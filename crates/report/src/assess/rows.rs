@@ -1,0 +1,92 @@
+//! Orders the failures by their harm, with one row for each host that is lost.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use hadr_assess::ClusterAssessment;
+use hadr_assess::outcome::Outcome;
+use hadr_campaign::recovery::{Figure, FigureKind};
+use hadr_systems::graph::role_label;
+
+use crate::compare::figures::{figure, time};
+
+/// One failure, or the worst of those in which the same host loses power.
+pub(super) struct Row<'a> {
+    pub(super) name: &'a str,
+    /// For example `m1 (NameNode)`, if every run loses the same host of the user's.
+    pub(super) host: Option<String>,
+    pub(super) is_assumed: bool,
+    pub(super) now: &'a Outcome,
+    pub(super) after: Option<&'a Outcome>,
+}
+
+/// The RTO of the slowest service that can be judged.
+pub(super) fn known_rto(outcome: &Outcome) -> Option<Figure> {
+    let rtos = outcome.headline.rto_by_service.values().chain([&outcome.headline.rto]);
+    rtos.filter(|rto| rto.s.is_some()).max().copied()
+}
+
+/// An RTO in words.
+pub(super) fn duration(rto: Figure) -> String {
+    match rto.s.filter(|_| rto.kind == FigureKind::Below) {
+        Some(bound) => format!("under {}", time(bound)),
+        None => figure(rto),
+    }
+}
+
+/// The rows, worst first.
+pub(super) fn rows<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Row<'a>> {
+    let ClusterAssessment { failures, outcomes, advice, targets, inspection, .. } = assessment;
+    let invented = inspection.source.coverage().invented_hosts;
+    let rows = failures.iter().zip(outcomes).enumerate().map(|(at, (failure, now))| {
+        let host = now.lost_hosts.first().filter(|_| now.lost_hosts.len() == 1);
+        let host = host.filter(|host| !invented.contains(host) && !host.starts_with("unknown-"));
+        let host = host.map(|host| match failure.role.and_then(role_label) {
+            Some(role) => format!("{host} ({role})"),
+            None => host.clone(),
+        });
+        let (name, is_assumed) = (failure.name.as_str(), failure.is_assumed);
+        Row { name, host, is_assumed, now, after: advice.after.get(at) }
+    });
+    let mut rows = Vec::from_iter(rows);
+    rows.sort_by_key(|Row { now, after, is_assumed, .. }| {
+        let is_missed = now.meets(targets) == Some(false);
+        let harm = (now.loses_data(), now.split_brain_grade.is_harmful());
+        let rtos = (now.headline.rto, known_rto(now), after.map(|after| after.headline.rto));
+        let repair = now.needs_operator().then_some(now.headline.rto);
+        Reverse((!is_assumed, is_missed, repair, harm, rtos))
+    });
+    // A row stays if it shows a loss of data that the worse row of its host does not.
+    let mut seen = BTreeSet::new();
+    rows.retain(|Row { now, .. }| {
+        let is_repeat = seen.contains(&(&now.lost_hosts, true))
+            || !seen.insert((&now.lost_hosts, now.loses_data()));
+        now.lost_hosts.is_empty() || !is_repeat
+    });
+    rows
+}
+
+impl Row<'_> {
+    pub(super) fn label(&self) -> String {
+        match &self.host {
+            Some(host) => format!("{host} loses power"),
+            None if self.is_assumed => format!("{} (assumed)", self.name),
+            None => self.name.to_string(),
+        }
+    }
+
+    /// A clause such as `if m1 (NameNode) loses power`.
+    pub(super) fn condition(&self) -> String {
+        match &self.host {
+            Some(host) => format!("if {host} loses power"),
+            None => after(self.name),
+        }
+    }
+}
+
+/// A clause such as `after a rack loss`.
+pub(super) fn after(failure: &str) -> String {
+    let starts_with_vowel = failure.starts_with(['a', 'e', 'i', 'o', 'u', 'A', 'E', 'I'])
+        || ["HBase", "NFS", "LVS"].iter().any(|word| failure.starts_with(word));
+    format!("after {} {failure}", if starts_with_vowel { "an" } else { "a" })
+}

@@ -1,0 +1,108 @@
+//! The inventory accounts for every file and server, and no result rests on a guess.
+
+mod assessments;
+mod compose;
+mod corrections;
+mod properties;
+mod readings;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::LazyLock;
+
+use hadr::systems::IMPORTERS;
+use hadr_assess::inspection::{IMPORTED, Inspection, Source};
+use hadr_core::model::Registry;
+use hadr_import::internal::Inventory;
+use hadr_import::{Inputs, import_paths};
+use hadr_scenario::Vocabulary;
+
+use crate::scenario::Files;
+
+const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/inventory");
+static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+static NO_FILES: Files = Files(BTreeMap::new());
+
+/// The files below a folder, by their relative paths, or one file by its name.
+fn load(path: &Path) -> Files {
+    let root = if path.is_dir() { path } else { path.parent().unwrap() };
+    let (mut files, mut pending) = (BTreeMap::new(), vec![path.to_path_buf()]);
+    while let Some(next) = pending.pop() {
+        match next.read_dir() {
+            Ok(entries) => pending.extend(entries.map(|entry| entry.unwrap().path())),
+            Err(_) => {
+                let name = next.strip_prefix(root).unwrap().to_string_lossy().into_owned();
+                files.insert(name, std::fs::read(&next).unwrap());
+            }
+        }
+    }
+    Files(files)
+}
+
+fn fixture(name: &str) -> Files {
+    load(&Path::new(FIXTURES).join(name))
+}
+
+fn with(files: &Files, added: &[(&str, &str)]) -> Files {
+    Files(files.0.clone().into_iter().chain(Files::of(added).0).collect())
+}
+
+fn text(files: &Files, name: &str) -> String {
+    String::from_utf8_lossy(&files.0[name]).into_owned()
+}
+
+/// A folder as `hadr check` reads it.
+struct Reading {
+    inspection: Inspection,
+    inventory: Inventory,
+}
+
+fn try_read(files: &Files) -> Result<Reading, String> {
+    let import = import_paths(IMPORTERS, &[".".into()], &Inputs::default(), files, &VOCABULARY);
+    let source = Source {
+        path: IMPORTED.to_string(),
+        import: Some(import.map_err(|error| error.to_string())?),
+        sets: Vec::new(),
+        vocabulary: VOCABULARY.clone(),
+        files: &NO_FILES,
+    };
+    let inventory = source.coverage().inventory;
+    Ok(Reading { inspection: Inspection::of(source).expect("an import loads"), inventory })
+}
+
+#[track_caller]
+fn read(files: &Files) -> Reading {
+    try_read(files).unwrap()
+}
+
+impl Reading {
+    fn rules(&self) -> BTreeSet<&'static str> {
+        self.inspection.report.findings.iter().map(|finding| finding.rule.id).collect()
+    }
+
+    /// The files that a rule's findings cite.
+    fn cited(&self, rule: &str) -> Vec<&str> {
+        let own = self.inspection.report.findings.iter().filter(|it| it.rule.id == rule);
+        own.filter_map(|finding| Some(finding.at.as_ref()?.file.as_str())).collect()
+    }
+
+    fn hosts(&self, role: &str) -> Vec<&str> {
+        let own = self.inventory.servers.iter().filter(|server| server.role == role);
+        own.map(|server| server.host.as_str()).collect()
+    }
+
+    fn assumed(&self) -> Vec<&'static str> {
+        let assumed = self.inventory.servers.iter().filter(|server| server.basis.is_assumed());
+        assumed.map(|server| server.role).collect()
+    }
+
+    fn contradictions(&self) -> Vec<String> {
+        self.inventory.contradictions.iter().map(ToString::to_string).collect()
+    }
+
+    /// The value of a setting, as the check rules see it.
+    fn value(&self, key: &str) -> Option<&str> {
+        let mut settings = self.inspection.source.import.iter().flat_map(|it| &it.imported.said);
+        settings.find(|it| it.counts && it.key == key).map(|setting| setting.value.as_str())
+    }
+}
