@@ -45,7 +45,19 @@ fn parse(text: &str) -> Result<(&str, Vec<String>), &'static str> {
     if words.is_empty() { Err("the command is empty") } else { Ok((name, words)) }
 }
 
-/// The command for printing: arguments other than files, modules and bare flags may be secrets.
+/// Whether a value is a short lower-case word or a small number, and the flag or word before it
+/// does not suggest a secret. A flag of one letter, such as `-p`, could mean anything.
+fn is_plain_value(before: &str, value: &str) -> bool {
+    const SECRET_MARKS: [&str; 8] = ["auth", "cred", "key", "pass", "pin", "pw", "secret", "token"];
+    let is_word = value.len() <= 20 && value.chars().all(|it| matches!(it, 'a'..='z' | '-' | '_'));
+    let is_number = value.len() <= 3 && value.chars().all(|it| it.is_ascii_digit());
+    let before = before.to_ascii_lowercase();
+    let is_short_flag = before.starts_with('-') && !before.starts_with("--");
+    let is_suspect = is_short_flag || SECRET_MARKS.iter().any(|mark| before.contains(mark));
+    (is_word || is_number) && !is_suspect
+}
+
+/// The command for printing. Only files, modules, flags and plain values are not taken for secrets.
 fn without_secrets(words: &[String]) -> String {
     let is_flag = |word: &str| {
         let name = word.strip_prefix("--").or(word.strip_prefix('-').filter(|it| it.len() == 1));
@@ -63,7 +75,14 @@ fn without_secrets(words: &[String]) -> String {
     });
     let shown = words.iter().enumerate().map(|(index, word)| {
         let is_program = index == 0 || words[index - 1] == "-m" || java_program.contains(&index);
-        let is_harmless = is_program || word == "-cp" || is_flag(word) || is_files(word);
+        let is_plain = || match word.split_once('=') {
+            Some((flag, value)) => is_flag(flag) && is_plain_value(flag, value),
+            // The name of a script says nothing about its first argument.
+            None if is_files(&words[index - 1]) => is_plain_value("", word),
+            None => is_plain_value(&words[index - 1], word),
+        };
+        let is_harmless =
+            is_program || word == "-cp" || is_flag(word) || is_files(word) || is_plain();
         if is_harmless { word.as_str() } else { REDACTED }
     });
     shlex::try_join(shown).unwrap_or_else(|_| REDACTED.to_string())
@@ -117,9 +136,20 @@ mod tests {
 
     #[test]
     fn java_command_keeps_its_files_and_main_class() {
-        let command = "java @Cargo.toml -Dkey=1 -cp src:tests hadr.Simulate --allow-io a.Main key";
+        let command = "java @Cargo.toml -Dkey=1 -cp src:tests hadr.Simulate --allow-io a.Main k3y";
         let shown = without_secrets(&shlex::split(command).unwrap());
-        let expected = command.replace("-Dkey=1", "[redacted]").replace(" key", " [redacted]");
+        let expected = command.replace("-Dkey=1", "[redacted]").replace(" k3y", " [redacted]");
         assert_eq!(shlex::split(&shown), shlex::split(&expected));
+    }
+
+    #[test]
+    fn plain_words_are_kept_unless_they_may_be_secrets() {
+        let shown = |command: &str| without_secrets(&shlex::split(command).unwrap());
+        for command in ["python Cargo.toml probe", "ctl --mode fast --ttl 30 forgets-node"] {
+            assert_eq!(shown(command), command);
+        }
+        for secret in ["--password x", "-p x", "--api-key=x", "token x", "x2", "--url a:x@b"] {
+            assert!(!shown(&format!("ctl {secret}")).contains('x'), "{secret}");
+        }
     }
 }

@@ -1,10 +1,15 @@
 //! What the fuzzer adds for external programs.
 
+use std::collections::BTreeSet;
+
+use hadr_campaign::shrink::Case;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::SimTime;
 use hadr_core::history::{EventName, HistoryEvent, Role};
 use hadr_core::internal::programs::EXTERNAL_ROLE;
-use hadr_external::keys::PERIODIC;
-use hadr_external::system::{BREAK_FENCING, NEW_WRITER, SERVICE, WRITE_DECIDED};
-use hadr_faults::Fault;
+use hadr_external::inspection::{Inspection, inspect};
+use hadr_external::system::{BREAK_FENCING, NEW_WRITER, SERVICE};
+use hadr_faults::draw::final_supervision;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::Scenario;
 
@@ -25,28 +30,38 @@ pub(super) fn fencing_faults(design: &Scenario) -> Vec<(String, Vec<String>)> {
 }
 
 impl FuzzTarget {
-    /// Schedules that pause or isolate a program between its decision and its write, for longer
-    /// than any session. Random faults rarely hit that millisecond.
-    pub(super) fn leader_pauses(&self) -> Result<Vec<Vec<Fault>>, Error> {
-        let scenario = self.read(&[])?;
-        if !has_resource(&scenario) {
-            return Ok(Vec::new());
+    /// The state of the programs and of ZooKeeper at one instant of a case. Returns `None` if the
+    /// design has no external program.
+    pub(super) fn inspect_programs(
+        &self,
+        case: &Case,
+        seed: u64,
+        at: SimTime,
+    ) -> Result<Option<Inspection>, Error> {
+        let scenario = self.read(&case.sets)?;
+        let programs = scenario.topology.processes.iter().filter(|it| it.built_by == EXTERNAL_ROLE);
+        let names = Vec::from_iter(programs.map(|program| &program.name));
+        if names.is_empty() {
+            return Ok(None);
         }
-        let mut programs =
-            scenario.topology.processes.iter().filter(|process| process.built_by == EXTERNAL_ROLE);
-        // A leader that writes only when it takes over makes no decision until it is replaced.
-        let restart = match programs.find(|it| !scenario.settings.config_of(it).get(PERIODIC)) {
-            Some(it) => {
-                format!("{{kind='kill',target='{}',pick='all',at='0s',for='1s'}},", it.role)
-            }
-            None => String::new(),
-        };
-        let plan = |kind| {
-            let trigger = format!("{{tracepoint='{WRITE_DECIDED}'}}");
-            let pause = format!("{{kind='{kind}',target='actor',on={trigger},for='50s'}}");
-            Ok(self.read(&[format!("fault=[{restart}{pause}]")])?.faults)
-        };
-        ["stop", "isolate"].into_iter().map(plan).collect()
+        catch_panic(self.reproduce.clone(), || {
+            let Some(mut session) = self.warm(&case.sets, seed) else { return Ok(None) };
+            session.add_faults(&[final_supervision()]);
+            session.add_faults(&case.plan);
+            session.advance(at.max(session.now()));
+            let world = session.world();
+            let programs: Vec<ProcessId> =
+                names.iter().filter_map(|name| world.process_named(name)).collect();
+            Ok(Some(inspect(world, &programs)))
+        })
+    }
+
+    /// What the programs themselves have warned about by the end of the warm-up.
+    pub(crate) fn program_warnings(&self, seed: u64) -> Result<BTreeSet<String>, Error> {
+        let fault_free = Case { sets: Vec::new(), plan: Vec::new() };
+        let inspection = self.inspect_programs(&fault_free, seed, SimTime::START)?;
+        let programs = inspection.into_iter().flat_map(|inspection| inspection.programs);
+        Ok(programs.flat_map(|program| program.warnings).collect())
     }
 
     /// Warns if programs that do not record their terms take turns to write without a fault. A lock
@@ -82,13 +97,14 @@ impl FuzzTarget {
         Ok((USUAL_WRITERS_MAX < writers).then(|| {
             format!(
                 "the writer changes {} times without a fault, and hadr cannot tell turns from \
-                 several leaders; record each term with `claimed` or `hadr.leading()`",
+                 several leaders; record each term with `claimed` or `hadr.leading()`, and \
+                 set hadr.external.rotation = true",
                 writers - 1
             )
         }))
     }
 }
 
-fn has_resource(scenario: &Scenario) -> bool {
+pub(super) fn has_resource(scenario: &Scenario) -> bool {
     scenario.loads.iter().any(|load| load.service == SERVICE)
 }

@@ -15,6 +15,7 @@
 #![warn(missing_docs)]
 
 pub(crate) mod accepted;
+mod aimed;
 mod external;
 pub(crate) mod runbook;
 mod single_servers;

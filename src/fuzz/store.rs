@@ -12,6 +12,7 @@ use hadr_campaign::pool::{Panicked, Pool};
 use hadr_campaign::shrink::{Case, Shrunk};
 use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimTime;
+use hadr_external::inspection::Inspection;
 use hadr_faults::Fault;
 use hadr_oracle::Violation;
 use hadr_report::command_line::replay_command;
@@ -57,6 +58,8 @@ pub(crate) struct Stored {
     pub(crate) is_known: bool,
     /// Evidence that the injected bugs are not the cause.
     pub(crate) coincidence: Option<Coincidence>,
+    /// The external programs and the znodes at the time of the violation.
+    pub(crate) inspection: Option<Inspection>,
 }
 
 /// A saved file and the result of running it.
@@ -323,7 +326,9 @@ impl FuzzTarget {
             let patched = || which.simulate((*self.registry).clone(), Watch::default());
             is_known = is_known && !violates(&patched()?.record);
         }
-        Ok(Stored { path, shrunk, message, record, is_known, coincidence })
+        let at = matching_violation(found, &record).unwrap_or(&found.violation).at;
+        let inspection = self.inspect_programs(&shrunk.case, found.seed, at)?;
+        Ok(Stored { path, shrunk, message, record, is_known, coincidence, inspection })
     }
 }
 

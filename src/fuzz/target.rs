@@ -12,7 +12,7 @@ use hadr_campaign::fuzz::cause::{CauseGroup, Causes};
 use hadr_campaign::fuzz::neighbours::NeighbourReport;
 use hadr_campaign::fuzz::triage::Triage;
 use hadr_campaign::fuzz::{AbortedRun, Depth, FailingRun, FuzzReport, Search};
-use hadr_campaign::internal::{Accepted, beyond_promises, exceeded};
+use hadr_campaign::internal::{Accepted, beyond_promises, exceeded, run_aimed};
 use hadr_campaign::pool::{Panicked, Pool};
 use hadr_campaign::shrink::Case;
 use hadr_core::engine::time::SimDuration;
@@ -471,10 +471,11 @@ impl FuzzTarget {
             None => (base_seed.wrapping_add(nth << 32), batch_runs.min(runs - nth * batch_runs)),
             Some(_) => (base_seed, runs),
         };
+        let aimed = self.aimed_schedules(&fault_space.messages)?;
         let search = Search {
             warm: &warm,
             honest: if self.injected_bugs.is_empty() { None } else { Some(&without_bugs) },
-            known: [vec![generated_faults(&scenario)], self.leader_pauses()?].concat(),
+            known: vec![generated_faults(&scenario)],
             palette: &fault_space,
             root: base_seed,
             runs,
@@ -482,6 +483,7 @@ impl FuzzTarget {
             first,
         };
         let searched = match sweep {
+            None if guided => run_aimed(&search, &aimed, &triage, pool),
             None => search.run_triaged(Some(&triage), pool),
             Some(_) => search.sweep_triaged(nth, Some(&triage), pool),
         };

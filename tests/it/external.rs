@@ -177,6 +177,8 @@ fn only_a_fencing_token_survives_the_fuzzer() {
     let careless = example("controller.py --no-token");
     let (status, text) = folder.run(&format!("{fuzz} {careless}"));
     assert!(status == 1 && text.starts_with("violated: log/fenced-copy\n"), "{text}");
+    assert!(text.contains("  /leader  owned by ctl"), "{text}");
+    assert!(text.contains("split brain  not measured"), "{text}");
     assert!(text.contains("minimized to 1 fault") && text.contains("--no-token'"), "{text}");
     folder.expect(&format!("replay out {careless}"), 1, "is violated; digests match");
     folder.expect(&format!("replay out --runs 8 {}", example("controller.py")), 0, "");
@@ -206,6 +208,81 @@ fn leader_that_acts_once_is_paused_when_it_takes_over() {
     let once = "--set config.external.hadr.external.periodic=false";
     let fuzz = format!("fuzz {DESIGN} {once} --runs 16 --out out {}", unsafe_controller("once"));
     Folder::new().expect(&fuzz, 1, "violated: log/fenced-copy");
+}
+
+const KEY: &str = "--set config.external.hadr.external";
+const PAUSED: &str = "a deposed leader that was paused";
+const DELAYED: &str = "accepted a delayed write";
+const RUNNING: &str = "a deposed leader that kept running";
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn accepting_one_cause_of_a_stale_write_hides_no_other() {
+    let folder = Folder::new();
+    let fuzz = |accepted: &str, program: &str| {
+        let symptom = format!("protected-resource accepted a write from external, {accepted}");
+        let entry = format!(
+            "[[accepted]]\nproperty = 'log/fenced-copy'\nreason = 'No token.'\n\
+             symptom = '{symptom}, after one from external'"
+        );
+        folder.file("accepted.toml", &entry);
+        folder.run(&format!("fuzz {DESIGN} --runs 16 --out out --accepted accepted.toml {program}"))
+    };
+    let (careful, careless) = (example("controller.py --no-token"), unsafe_controller("forever"));
+    let (status, text) = fuzz(PAUSED, &careful);
+    assert!(status == 1 && text.contains(DELAYED) && text.contains("failed: 1 finding"), "{text}");
+
+    // The symptom of release 0.3.0 covers what no program can avoid, and nothing else.
+    let (status, text) = fuzz("a deposed leader", &careful);
+    assert!(status == 0 && text.contains("accepted in"), "{text}");
+    let (status, text) = fuzz("a deposed leader", &careless);
+    assert!(status == 1 && text.contains(RUNNING), "{text}");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn without_a_token_only_a_running_leader_fails() {
+    let folder = Folder::new();
+    let fuzz = format!("fuzz {DESIGN} {KEY}.fencing-token=false --out out");
+    let careful = example("controller.py --no-token");
+    folder.expect(&format!("{fuzz} --runs 64 {careful}"), 0, "without a fencing token");
+
+    // The run must outlast the permitted overlap, although the faults end long before.
+    let careless = unsafe_controller("forever");
+    let pause = "--set 'fault=[{kind=\"stop\",target=\"actor\",for=\"20s\",\
+                 on={tracepoint=\"external/write:decided\"}}]'";
+    let run = format!("run {DESIGN} {KEY}.fencing-token=false {KEY}.max-overlap=2m {pause}");
+    let (status, text) = folder.run(&format!("{run} --details {careless}"));
+    assert!(status == 1 && text.contains(RUNNING) && text.contains("up to 2 min"), "{text}");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn lost_reply_to_a_create_is_found_at_once_with_the_node_that_it_left() {
+    let program = unsafe_controller("forgets-node");
+    let fuzz = format!("fuzz {DESIGN} --runs 16 --out out --format json {program}");
+    let folder = Folder::new();
+    let mut command = hadr(&[]);
+    let output = command.args(shlex::split(&fuzz).unwrap()).current_dir(folder.path("")).output();
+    let report: Value = serde_json::from_slice(&output.unwrap().stdout).unwrap();
+    let findings = report["findings"].as_array().unwrap();
+    let outage = findings.iter().find(|it| it["property"] == "service/returns-after-heal");
+    let outage = outage.unwrap_or_else(|| panic!("{report}"));
+    assert!(folder.read(outage["file"].as_str().unwrap()).contains("ZkClient.create"), "{outage}");
+    let leader = &outage["state"]["znodes"][0];
+    assert!(leader["path"] == "/leader" && leader["owner"].is_string(), "{outage}");
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Python"]
+fn stored_values_survive_a_power_loss() {
+    let store = |key, value| json!({ "store": { "id": 1, "key": key, "value": value } });
+    let changes = [store("a", json!(1)), store("b", json!([2])), store("a", Value::Null)];
+    let fault = "--set 'fault=[{kind=\"power-loss\",target=\"ctl1\",at=\"1s\",for=\"1s\"}]'";
+    let more = format!("{fault} --set run.horizon=3m");
+    let inputs = inputs_of(&json!({ "ctl1": [changes] }), &more);
+    assert_eq!(inputs[2], json!({ "input": "stored", "id": 1, "outcome": "saved" }));
+    assert_eq!(inputs[3]["about"]["stored"], json!({ "b": [2] }));
 }
 
 #[test]
@@ -241,6 +318,7 @@ fn failures_of_the_program_are_reported_with_its_errors() {
         (r#"read a; echo '[{"zk":{"id":1,"request":"sync"}}]'; read a"#, "use `zk-connect` first"),
         (r#"read a; echo '[{"write":{"id":1}}]'; read a"#, "record `claimed` before writing"),
         (r#"while read a; do echo '[{"arm":{"timer":"t","ms":0}}]'; done"#, "busy loop"),
+        (r#"read a; echo '[{"write":{"id":1,"local":true,"token":1}}]'; read a"#, "has no `token`"),
         (
             r#"while read a; do echo '[{"arm":{"timer":"'$$'","ms":900}}]'; done"#,
             "not deterministic",

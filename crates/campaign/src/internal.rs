@@ -22,6 +22,7 @@ pub use crate::evaluator::{
 pub use crate::facts::{BuiltinFacts, Facts, Services};
 pub use crate::failover_time::{ClientWait, FailoverSummary, failover_time};
 pub use crate::fuzz::accepted::{Accepted, beyond_promises, exceeded};
+pub use crate::fuzz::aimed::run_aimed;
 pub use crate::fuzz::runbook::{StepCoverage, spans_of, step_coverage};
 pub use crate::fuzz::share::Share;
 pub use crate::grade::Grade;

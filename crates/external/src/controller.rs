@@ -10,12 +10,18 @@ use hadr_pipe::{Conversation, SystemCall, SystemCalls};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use crate::events::{PAUSED, note};
 use crate::fence::{Outage, POWER_OFF, PowerSwitch};
+use crate::inspection::Inspect;
 use crate::leadership::Leadership;
 use crate::namenodes::{Call, NameNodes};
+use crate::output::Output;
+use crate::pauses::{PauseMonitor, TICK};
 use crate::peers::PeerMessages;
-use crate::writer::Writer;
-use crate::zookeeper::{Features, Request, Sessions};
+use crate::policy::Policy;
+use crate::store::{Change, SAVED, Store};
+use crate::writer::{WriteCall, Writer};
+use crate::zookeeper::{Features, Request, Sessions, Survey};
 
 const SEED: Purpose = Purpose::named("external/seed");
 /// A program that exceeds this many inputs in `BUSY_PERIOD` never sleeps. Each run would take
@@ -23,6 +29,8 @@ const SEED: Purpose = Purpose::named("external/seed");
 const BUSY_INPUTS: u32 = 5_000;
 const BUSY_PERIOD: SimDuration = SimDuration::from_secs(10);
 const TIMEOUT_MS_MAX: u64 = u32::MAX as u64;
+/// Stands for the session timeout of a program without ZooKeeper, when it resumes from a pause.
+const ASSUMED_LEASE: SimDuration = SimDuration::from_secs(10);
 
 /// The effects that only the role `external` has.
 #[derive(Debug, Deserialize)]
@@ -35,7 +43,10 @@ enum Effect {
         #[serde(default)]
         report_timeout: bool,
         #[serde(default)]
+        report_unreachable: bool,
+        #[serde(default)]
         containers: bool,
+        read_timeout_ms: Option<u64>,
     },
     ZkClose {
         #[serde(default)]
@@ -69,11 +80,33 @@ enum Effect {
         id: u64,
         token: Option<u64>,
         timeout_ms: Option<u64>,
+        #[serde(default)]
+        local: bool,
     },
+    Store {
+        id: u64,
+        key: String,
+        value: Value,
+    },
+    Warning {
+        text: String,
+    },
+    Inspectable,
 }
 
-const EFFECTS: [&str; 8] =
-    ["zk-connect", "zk-close", "zk-abandon", "zk-disconnect", "zk", "namenode", "fence", "write"];
+const EFFECTS: [&str; 11] = [
+    "zk-connect",
+    "zk-close",
+    "zk-abandon",
+    "zk-disconnect",
+    "zk",
+    "namenode",
+    "fence",
+    "write",
+    "store",
+    "warning",
+    "inspectable",
+];
 
 fn timeout(timeout_ms: Option<u64>) -> Result<SimDuration, String> {
     match timeout_ms.unwrap_or(5_000) {
@@ -92,7 +125,13 @@ pub(crate) struct Controller {
     /// `None` if the scenario has no protected resource.
     pub(crate) writer: Option<Writer>,
     pub(crate) resource: ResourceName,
+    pub(crate) policy: Policy,
     pub(crate) leadership: Leadership,
+    pub(crate) pauses: PauseMonitor,
+    pub(crate) store: Store,
+    pub(crate) output: Output,
+    /// Set only in the copy of a run that is being inspected.
+    pub(crate) survey: Option<Survey>,
     /// The start of the current `BUSY_PERIOD`, and the inputs in it.
     pub(crate) activity: (Monotonic, u32),
 }
@@ -107,11 +146,21 @@ impl Controller {
                 let (resource, role, term) = (self.resource, Role::Follower, Term(0));
                 ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
                 self.leadership.on_news(true_time(ctx));
+                self.policy.record(resource, ctx);
+                if self.writer.is_some() {
+                    self.pauses.tick(ctx);
+                }
                 let mut started = self.calls.encode(input, ctx)?;
                 let seed = ctx.random(SEED, ctx.starts().into()).first() >> 16;
                 started["about"]["seed"] = json!(seed);
+                started["about"]["stored"] = self.store.load(ctx);
                 Some(started)
             }
+            Input::Timer(tag) if tag.kind == TICK => {
+                self.pauses.tick(ctx);
+                None
+            }
+            Input::Disk(_, outcome) => Some(self.store.on_saved(outcome, ctx)),
             Input::Timer(tag) if tag.kind == POWER_OFF => self.power.on_timer(tag, ctx),
             Input::Timer(tag) if tag.kind != SystemCalls::<PeerMessages>::TIMER_KIND => {
                 let may_lead = !self.leadership.has_ended();
@@ -129,9 +178,13 @@ impl Controller {
                 }
                 let encoded = self.calls.encode(input, ctx)?;
                 if matches!(event, ConnEvent::Message(_)) {
-                    self.leadership.on_news(true_time(ctx));
+                    self.leadership.on_notification(true_time(ctx));
                 }
                 Some(encoded)
+            }
+            Input::Admin(slot) if ctx.is::<Inspect>(slot) => {
+                self.on_inspect(ctx.take::<Inspect>(slot), ctx);
+                None
             }
             Input::Admin(slot) => {
                 match ctx.is::<Outage>(slot) {
@@ -140,10 +193,27 @@ impl Controller {
                 }
                 None
             }
-            Input::Timer(_) | Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
-                self.calls.encode(input, ctx)
-            }
+            Input::Timer(_) | Input::Granted(_) | Input::Flow(..) => self.calls.encode(input, ctx),
         }
+    }
+
+    fn on_inspect(&mut self, command: Inspect, ctx: &mut Ctx<'_>) {
+        let threads = self.output.threads(&mut self.conversation);
+        let mut result = command.result();
+        let state = &mut result.programs[command.program];
+        (state.is_running, state.threads) = (true, threads);
+        state.warnings.clone_from(&self.output.warnings);
+        drop(result);
+        self.survey = self.zookeeper.survey(command, ctx);
+    }
+
+    fn check_for_pause(&mut self, ctx: &mut Ctx<'_>) {
+        let now = true_time(ctx);
+        if let Some(length) = self.pauses.on_input(now) {
+            let session_timeout = self.zookeeper.longest_timeout().unwrap_or(ASSUMED_LEASE);
+            note(PAUSED, [length.as_millis(), session_timeout.as_millis()], ctx);
+        }
+        self.leadership.is_catching_up = self.pauses.is_catching_up(now);
     }
 
     fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Value> {
@@ -180,18 +250,32 @@ impl Controller {
         }
         Err(format!(
             "it is in a busy loop: over {BUSY_INPUTS} inputs in {BUSY_PERIOD} simulated seconds; \
-             wait between attempts"
+             wait between attempts{}",
+            self.output.postmortem(&mut self.conversation)
         ))
     }
 
     fn execute(&mut self, effect: &Value, ctx: &mut Ctx<'_>) -> Result<(), String> {
-        if !EFFECTS.iter().any(|name| effect.get(name).is_some()) {
+        if !EFFECTS.iter().any(|name| effect.get(name).is_some() || effect == name) {
             let call = SystemCall::deserialize(effect).map_err(|error| error.to_string())?;
             return self.execute_system_call(call, ctx);
         }
         match Effect::deserialize(effect).map_err(|error| error.to_string())? {
-            Effect::ZkConnect { client, timeout_ms, report_timeout, containers } => {
-                let features = Features { report_timeout, containers };
+            Effect::ZkConnect {
+                client,
+                timeout_ms,
+                report_timeout,
+                report_unreachable,
+                containers,
+                read_timeout_ms,
+            } => {
+                // The client pings at half of it, in whole milliseconds.
+                if read_timeout_ms.is_some_and(|ms| !(2..=TIMEOUT_MS_MAX).contains(&ms)) {
+                    return Err(format!("`read_timeout_ms` must be from 2 to {TIMEOUT_MS_MAX}"));
+                }
+                let read_timeout = read_timeout_ms.map(SimDuration::from_millis);
+                let features =
+                    Features { report_timeout, report_unreachable, containers, read_timeout };
                 self.zookeeper.connect(client, timeout_ms, features, ctx)
             }
             Effect::ZkClose { client } => self.zookeeper.close(client, ctx),
@@ -206,7 +290,19 @@ impl Controller {
                 self.namenodes.call((id, &to), call, timeout(timeout_ms)?, ctx)
             }
             Effect::Fence { id, target } => self.power.request(id, &target, ctx),
-            Effect::Write { id, token, timeout_ms } => {
+            Effect::Store { id, key, value } => self.store.change(Change { id, key, value }, ctx),
+            Effect::Warning { text } => {
+                self.output.on_warning(&text);
+                Ok(())
+            }
+            Effect::Inspectable => {
+                self.output.is_inspectable = true;
+                Ok(())
+            }
+            Effect::Write { local: true, token: Some(_), .. } => {
+                Err("a local write has no `token`, because no other host can see it".to_string())
+            }
+            Effect::Write { id, token, timeout_ms, local } => {
                 let writer = self.writer.as_mut().ok_or(
                     "the scenario has no protected resource; add a workload with service = \
                      \"protected-write\"",
@@ -215,8 +311,9 @@ impl Controller {
                 if !self.zookeeper.is_used() && !self.leadership.is_declared() {
                     return Err("without ZooKeeper, record `claimed` before writing".to_string());
                 }
-                let since = self.leadership.since(token.is_some());
-                writer.write(id, (token, since), timeout(timeout_ms)?, ctx);
+                let token = token.filter(|_| self.policy.has_token);
+                let call = WriteCall { id, token, timeout: timeout(timeout_ms)?, is_local: local };
+                writer.write(call, self.leadership.on_write(token.is_some()), ctx);
                 Ok(())
             }
         }
@@ -230,6 +327,8 @@ impl Controller {
             self.leadership.on_lost();
         } else if call == SystemCall::Reusable {
             self.conversation.allow_reuse();
+        } else if let SystemCall::Log { text } = &call {
+            self.output.on_log(text);
         }
         self.calls.execute(call, ctx)
     }
@@ -237,6 +336,10 @@ impl Controller {
 
 impl Process for Controller {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        if self.survey.as_mut().is_some_and(|survey| survey.on_input(input, ctx)) {
+            return;
+        }
+        self.check_for_pause(ctx);
         let mut next = self.route(input, ctx);
         while let Some(input) = next.take().or_else(|| self.poll(ctx)) {
             self.deliver(input, ctx);
@@ -245,6 +348,10 @@ impl Process for Controller {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         let library = self.zookeeper.tag_name(tag).or_else(|| self.namenodes.tag_name(tag));
-        library.unwrap_or(if tag.kind == POWER_OFF { "fencing" } else { "controller's timer" })
+        library.unwrap_or(match tag.kind {
+            POWER_OFF => "fencing",
+            SAVED => "controller's disk",
+            _ => "controller's timer",
+        })
     }
 }

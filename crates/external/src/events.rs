@@ -34,8 +34,41 @@ pub(crate) const AUDIT_ENDED: EventSpec = EventSpec {
     phrase: "has accepted {0} writes since it started",
     headline: false,
 };
-pub(crate) const ALL: &[EventSpec] =
-    &[SESSION, NEW_WRITER, REJECTED, FENCED, TRANSITION, AUDIT_ENDED];
+
+// The checker of `log/fenced-copy` reads the next four (crates/oracle/src/writers/events.rs).
+/// The group's resource, whether there is a token, the permitted overlap in ms, and rotation.
+pub(crate) const POLICY: EventSpec = EventSpec {
+    name: "external/policy",
+    phrase: "is judged {1:without|with} a fencing token, and may overlap its successor by {2} ms",
+    headline: false,
+};
+/// The length of the pause and the session timeout, in ms.
+pub(crate) const PAUSED: EventSpec = EventSpec {
+    name: "external/paused",
+    phrase: "resumed after a pause of up to {0} ms",
+    headline: false,
+};
+/// The write's number, the start of its term in ns, and the term's zxid or 0.
+pub(crate) const WRITE_DECIDED: EventSpec =
+    EventSpec { name: "external/write-decided", phrase: "decided to write", headline: false };
+/// The writer, the write's number, whether it raises the token, and whether a pause held it.
+pub(crate) const WRITE_APPLIED: EventSpec = EventSpec {
+    name: "external/write-applied",
+    phrase: "applied a write from {0p}",
+    headline: false,
+};
+pub(crate) const ALL: &[EventSpec] = &[
+    SESSION,
+    NEW_WRITER,
+    REJECTED,
+    FENCED,
+    TRANSITION,
+    AUDIT_ENDED,
+    POLICY,
+    PAUSED,
+    WRITE_DECIDED,
+    WRITE_APPLIED,
+];
 
 pub(crate) const DECIDED: TracepointSpec = TracepointSpec {
     name: "external/write:decided",
@@ -43,6 +76,15 @@ pub(crate) const DECIDED: TracepointSpec = TracepointSpec {
     meaning: "an external program has decided to write to the protected resource",
 };
 
-pub(crate) fn note(event: EventSpec, [first, second, third]: [u64; 3], ctx: &mut Ctx<'_>) {
-    ctx.record(HistoryEvent::Noted { name: event.event_name(), fields: [first, second, third, 0] });
+pub(crate) const ZK_WRITE_SENT: TracepointSpec = TracepointSpec {
+    name: "external/zk-write:sent",
+    ends_phase: None,
+    meaning: "an external program has asked ZooKeeper to change a node, and has no reply yet",
+};
+
+/// Fields that `values` lacks are 0.
+pub(crate) fn note<const N: usize>(event: EventSpec, values: [u64; N], ctx: &mut Ctx<'_>) {
+    let mut fields = [0; 4];
+    fields[..N].copy_from_slice(&values);
+    ctx.record(HistoryEvent::Noted { name: event.event_name(), fields });
 }

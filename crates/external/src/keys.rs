@@ -1,5 +1,6 @@
 //! The keys of external programs, all specific to hadr.
 
+use hadr_core::engine::SimDuration;
 use hadr_core::engine::config::Profile;
 use hadr_core::key_table;
 
@@ -20,6 +21,31 @@ key_table! {
         name: "hadr.external.periodic",
         unit: Plain,
         default: &[(PROFILE, true)],
+        sweep: (false, true),
+        mechanism: "external/progress",
+    }
+    /// Whether the protected resource can check a fencing token. If false, it ignores tokens, and
+    /// a deposed leader's write after a pause or a delay is a stated limit, not a violation.
+    FENCING_TOKEN: bool {
+        name: "hadr.external.fencing-token",
+        unit: Plain,
+        default: &[(PROFILE, true)],
+        sweep: (false, true),
+        mechanism: "external/overlap",
+    }
+    /// How long a running leader may keep writing after its successor's first write.
+    MAX_OVERLAP: SimDuration {
+        name: "hadr.external.max-overlap",
+        unit: Secs,
+        default: &[(PROFILE, SimDuration::ZERO)],
+        sweep: (SimDuration::ZERO, SimDuration::from_secs(60)),
+        mechanism: "external/overlap",
+    }
+    /// Whether the programs are meant to lead in turns. If true, `role/calm` is not checked.
+    ROTATION: bool {
+        name: "hadr.external.rotation",
+        unit: Plain,
+        default: &[(PROFILE, false)],
         sweep: (false, true),
         mechanism: "external/progress",
     }

@@ -2,17 +2,31 @@
 //!
 //! A program only marks its writes, so its terms are not known. But it can become the leader only
 //! after it has learnt something: ZooKeeper changed, or a peer sent a message. The time of that
-//! news is the latest at which its term can have begun. The resource compares these times, so any
+//! news is the latest at which its term can have begun. The checker compares these times, so any
 //! doubt here must count as news: that can hide a violation, but never invents one.
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::time::SimTime;
 
+/// The latest point at which a term can have begun.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Term {
+    pub(crate) since: SimTime,
+    /// The state of ZooKeeper that the program knew then, unless it had later news without a zxid.
+    pub(crate) zxid: Option<u64>,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Leadership {
-    since: SimTime,
+    term: Term,
     /// The last successful `set-data` without a version.
-    overwritten: SimTime,
+    overwritten: Term,
+    /// The zxid that a term would have if it began now.
+    zxid: Option<u64>,
+    /// Whether the program has written in `term`.
+    has_written: bool,
+    /// Whether the current input may have arrived during a pause.
+    pub(crate) is_catching_up: bool,
     /// Whether the program holds a role, once it has recorded any claim. Claims replace inference.
     is_claimed: Option<bool>,
     /// The clients whose current session has tried to create an ephemeral node. An attempt counts
@@ -24,12 +38,33 @@ pub(crate) struct Leadership {
 }
 
 impl Leadership {
-    /// The latest time at which the term of a write can have begun.
+    /// Notes a write, and returns its term.
     ///
     /// A `set-data` without a version succeeds for every program, so it decides no election. But
     /// its response can supply a token, and the resource then decides.
-    pub(crate) fn since(&self, has_token: bool) -> SimTime {
-        if has_token { self.since.max(self.overwritten) } else { self.since }
+    pub(crate) fn on_write(&mut self, has_token: bool) -> Term {
+        self.has_written = true;
+        let is_renewed = has_token && self.term.since < self.overwritten.since;
+        if is_renewed { self.overwritten } else { self.term }
+    }
+
+    /// Call before the other methods for a reply from a server.
+    pub(crate) const fn on_reply(&mut self, zxid: u64) {
+        self.zxid = Some(zxid);
+    }
+
+    /// Handles a watch event or a peer's message.
+    pub(crate) fn on_notification(&mut self, now: SimTime) {
+        // A leader that resumes has not won another election meanwhile. If its backlog counted as
+        // news, its stale write would look like a takeover, and its successor would be blamed.
+        if !(self.is_catching_up && self.has_written) {
+            self.zxid = None;
+            self.on_news(now);
+        }
+    }
+
+    const fn begin_term(&mut self, now: SimTime) {
+        (self.term, self.has_written) = (Term { since: now, zxid: self.zxid }, false);
     }
 
     pub(crate) const fn is_declared(&self) -> bool {
@@ -45,13 +80,13 @@ impl Leadership {
     /// whatever else it reads or writes in a new session.
     pub(crate) fn on_news(&mut self, now: SimTime) {
         if !self.is_declared() && !self.has_ended() {
-            self.since = now;
+            self.begin_term(now);
         }
     }
 
     pub(crate) fn on_overwritten(&mut self, now: SimTime) {
         if !self.is_declared() && !self.has_ended() {
-            self.overwritten = now;
+            self.overwritten = Term { since: now, zxid: self.zxid };
         }
     }
 
@@ -72,11 +107,12 @@ impl Leadership {
     }
 
     pub(crate) const fn on_claimed(&mut self, now: SimTime) {
-        (self.is_claimed, self.since) = (Some(true), now);
+        self.is_claimed = Some(true);
+        self.begin_term(now);
     }
 
     pub(crate) const fn on_lost(&mut self) {
-        self.is_claimed = Some(false);
+        (self.is_claimed, self.has_written) = (Some(false), false);
     }
 }
 
@@ -93,9 +129,9 @@ mod tests {
         let mut leadership = Leadership::default();
         leadership.on_read(1, 7, at(1));
         leadership.on_read(1, 7, at(2));
-        assert_eq!(leadership.since(false), at(1));
+        assert_eq!(leadership.on_write(false).since, at(1));
         leadership.on_read(1, 8, at(3));
-        assert_eq!(leadership.since(false), at(3));
+        assert_eq!(leadership.on_write(false).since, at(3));
     }
 
     #[test]
@@ -106,10 +142,10 @@ mod tests {
         leadership.on_news(at(1));
         leadership.on_session_ended(0);
         leadership.on_news(at(2));
-        assert_eq!(leadership.since(false), at(1));
+        assert_eq!(leadership.on_write(false).since, at(1));
         leadership.on_ephemeral_requested(0);
         leadership.on_news(at(3));
-        assert_eq!(leadership.since(false), at(3));
+        assert_eq!(leadership.on_write(false).since, at(3));
     }
 
     #[test]
@@ -117,7 +153,25 @@ mod tests {
         let mut leadership = Leadership::default();
         leadership.on_news(at(1));
         leadership.on_overwritten(at(2));
-        assert_eq!([false, true].map(|has_token| leadership.since(has_token)), [at(1), at(2)]);
+        assert_eq!(
+            [false, true].map(|has_token| leadership.on_write(has_token).since),
+            [at(1), at(2)]
+        );
+    }
+
+    #[test]
+    fn backlog_of_a_paused_leader_is_no_news() {
+        let mut leadership = Leadership::default();
+        leadership.on_reply(7);
+        leadership.on_news(at(1));
+        assert_eq!(leadership.on_write(false).zxid, Some(7));
+        leadership.is_catching_up = true;
+        leadership.on_notification(at(2));
+        assert_eq!(leadership.on_write(false).since, at(1));
+        leadership.is_catching_up = false;
+        leadership.on_notification(at(3));
+        let term = leadership.on_write(false);
+        assert_eq!((term.since, term.zxid), (at(3), None));
     }
 
     #[test]
@@ -125,7 +179,7 @@ mod tests {
         let mut leadership = Leadership::default();
         leadership.on_claimed(at(1));
         leadership.on_news(at(2));
-        assert_eq!((leadership.since(false), leadership.has_ended()), (at(1), false));
+        assert_eq!((leadership.on_write(false).since, leadership.has_ended()), (at(1), false));
         leadership.on_lost();
         assert!(leadership.has_ended());
     }

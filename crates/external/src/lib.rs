@@ -5,13 +5,18 @@
 mod controller;
 mod events;
 mod fence;
+pub mod inspection;
 pub mod keys;
 mod leadership;
 mod namenodes;
+mod output;
+mod pauses;
 mod payloads;
 mod peers;
+mod policy;
 mod resource;
 mod shared;
+mod store;
 pub mod system;
 mod writer;
 mod zookeeper;

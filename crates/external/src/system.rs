@@ -17,6 +17,7 @@ use crate::controller::Controller;
 use crate::fence::{BREAK, PowerSwitch};
 use crate::namenodes::NameNodes;
 use crate::peers::PeerMessages;
+use crate::policy::Policy;
 use crate::resource::{Message, ProtectedResource, Resource};
 use crate::shared::Shared;
 use crate::writer::Writer;
@@ -27,6 +28,12 @@ const RESOURCE: &str = "protected-resource";
 pub const SERVICE: &str = "protected-write";
 /// The tracepoint between the decision to write and the write.
 pub const WRITE_DECIDED: &str = events::DECIDED.name;
+/// The tracepoint between a request that may win an election and its reply.
+pub const ZK_WRITE_SENT: &str = events::ZK_WRITE_SENT.name;
+/// A session has changed its state. The second field is its ID.
+pub const SESSION: &str = events::SESSION.name;
+/// The resource has accepted a write, or a program has made a local one.
+pub const WRITE_APPLIED: &str = events::WRITE_APPLIED.name;
 /// The resource has accepted a write from another program than the last one.
 pub const NEW_WRITER: &str = events::NEW_WRITER.name;
 /// The resource has rejected a token.
@@ -34,7 +41,7 @@ pub const WRITE_REJECTED: &str = events::REJECTED.name;
 /// The command that makes fencing fail or hang.
 pub const BREAK_FENCING: &str = BREAK.name;
 /// The resource for which programs claim a role.
-const LEADERSHIP: &str = "leadership";
+pub const LEADERSHIP: &str = "leadership";
 
 const ROLES: &[RoleSpec] = &[
     RoleSpec {
@@ -88,7 +95,7 @@ const SELECTORS: &[SelectorSpec] = &[
 
 pub const SYSTEM: System = System {
     name: EXTERNAL_ROLE,
-    model_version: 1,
+    model_version: 2,
     roles: &[ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -98,7 +105,7 @@ pub const SYSTEM: System = System {
         },
         InterfaceSpec {
             name: ProtectedResource::NAME,
-            kinds: &["write", "written", "present"],
+            kinds: &["write", "written", "present", "committed"],
             meaning: "between an external program and the protected resource",
         },
     ]],
@@ -120,7 +127,7 @@ pub const SYSTEM: System = System {
     }]],
     rests_on: &["zookeeper"],
     sizes: &[],
-    marks: &[&[events::DECIDED]],
+    marks: &[&[events::DECIDED, events::ZK_WRITE_SENT]],
     notes: &[events::ALL],
     milestones: &[],
     waits: &[],
@@ -175,13 +182,19 @@ fn controller(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>
     let addresses = servers.iter().map(|server| (server.process, CLIENT_PORT)).collect();
     Ok(Box::new(Controller {
         conversation: conversation.compared_with(shared.responses.clone()),
-        calls: SystemCalls::new(about, peers.iter().map(by_name).collect(), resources),
+        calls: SystemCalls::new(about, peers.iter().map(by_name).collect(), resources)
+            .resolving_names(),
         zookeeper: Sessions::new(addresses, shared),
         namenodes: NameNodes::new(&namenodes),
         power: PowerSwitch::new(peers.iter().chain(&namenodes).map(by_name).collect()),
         writer: resource.map(|resource| Writer::new(resource, is_periodic)),
         resource: leadership,
+        policy: Policy::of(placed),
         leadership: Default::default(),
+        pauses: Default::default(),
+        store: Default::default(),
+        output: Default::default(),
+        survey: None,
         activity: Default::default(),
     }))
 }
@@ -192,5 +205,5 @@ fn resource(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         return Err("a group has one protected resource; set `clients = 1`".to_string());
     }
     let (operations, _) = Operations::of(build.service(&load.service), false, load);
-    Ok(Box::new(Resource::new(build.resource(&scoped("writes", placed)), operations)))
+    Ok(Box::new(Resource::new(operations)))
 }

@@ -1,4 +1,4 @@
-//! Sends a program's writes to the protected resource.
+//! Sends a program's writes to the protected resource, or applies them on its own host.
 
 use std::collections::VecDeque;
 
@@ -7,9 +7,11 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::internal::true_time;
 use serde_json::{Value, json};
 
-use crate::events::DECIDED;
+use crate::events::{DECIDED, WRITE_DECIDED, note};
+use crate::leadership::Term;
 use crate::resource::{Message, PORT, ProtectedResource, Write};
 
 const SEND: u32 = 0x20;
@@ -18,16 +20,26 @@ const PRESENCE: u32 = 0x22;
 
 /// From the decision to the system call. A pause can begin in between, as on a real host.
 const SEND_DELAY: SimDuration = SimDuration::from_millis(1);
+/// A write that takes longer to be sent was held by a pause.
+const HELD_MIN: SimDuration = SimDuration::from_millis(100);
 const PRESENCE_INTERVAL: SimDuration = SimDuration::from_secs(1);
-/// Replaces a connection that only presence messages use.
+/// Replaces a connection that only messages without a response use.
 const PRESENCE_TIMEOUT: SimDuration = SimDuration::from_secs(5);
+
+/// A program's effect `write`.
+#[derive(Clone, Copy)]
+pub(crate) struct WriteCall {
+    /// The program's ID.
+    pub(crate) id: u64,
+    pub(crate) token: Option<u64>,
+    pub(crate) timeout: SimDuration,
+    pub(crate) is_local: bool,
+}
 
 #[derive(Clone)]
 struct Pending {
-    /// The program's ID.
-    id: u64,
-    write: Write,
-    timeout: SimDuration,
+    call: WriteCall,
+    decided: SimTime,
     /// `None` until the write is sent.
     deadline: Option<Timer>,
 }
@@ -40,6 +52,8 @@ pub(crate) struct Writer {
     pending: OrdMap<u64, Pending>,
     writes: u64,
     has_led: bool,
+    /// Whether the last write was local.
+    is_local: bool,
     inputs: VecDeque<Value>,
 }
 
@@ -52,22 +66,41 @@ impl Writer {
             pending: OrdMap::new(),
             writes: 0,
             has_led: false,
+            is_local: false,
             inputs: VecDeque::new(),
         }
     }
 
-    pub(crate) fn write(
-        &mut self,
-        id: u64,
-        (token, leader_since): (Option<u64>, SimTime),
-        timeout: SimDuration,
-        ctx: &mut Ctx<'_>,
-    ) {
+    pub(crate) fn write(&mut self, call: WriteCall, term: Term, ctx: &mut Ctx<'_>) {
         self.writes += 1;
-        let write = Write { number: self.writes, token, leader_since };
-        self.pending.insert(self.writes, Pending { id, write, timeout, deadline: None });
-        ctx.arm(SEND_DELAY, Tag::with(SEND, self.writes));
+        // A write may arrive after a restart, and must not be taken for one of the new process.
+        let number = u64::from(ctx.starts()) << 32 | self.writes;
+        self.pending.insert(number, Pending { call, decided: true_time(ctx), deadline: None });
+        note(WRITE_DECIDED, [number, term.since.as_nanos(), term.zxid.unwrap_or(0)], ctx);
+        ctx.arm(SEND_DELAY, Tag::with(SEND, number));
         ctx.tracepoint(DECIDED.tracepoint());
+    }
+
+    fn execute(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+        let pending = self.pending.get_mut(&number).expect("it has not been sent");
+        let was_held = HELD_MIN < true_time(ctx).since(pending.decided);
+        let write = Write { number, token: pending.call.token, was_held };
+        if pending.call.is_local {
+            write.record_applied(ctx.me(), false, ctx);
+            self.complete(number, "accepted", ctx);
+            self.drop_stalled_connection(ctx);
+            self.send(Message::Committed, ctx);
+        } else {
+            pending.deadline = Some(ctx.arm(pending.call.timeout, Tag::with(TIMEOUT, number)));
+            self.send(Message::Write(write), ctx);
+        }
+    }
+
+    fn drop_stalled_connection(&mut self, ctx: &mut Ctx<'_>) {
+        let stalled = self.conn.and_then(|conn| ctx.unacknowledged_for(conn));
+        if self.pending.is_empty() && Some(PRESENCE_TIMEOUT) < stalled {
+            self.disconnect(ctx);
+        }
     }
 
     fn send(&mut self, message: Message, ctx: &mut Ctx<'_>) {
@@ -88,31 +121,28 @@ impl Writer {
     }
 
     fn complete(&mut self, number: u64, outcome: &str, ctx: &mut Ctx<'_>) {
-        let Some(Pending { id, deadline, .. }) = self.pending.remove(&number) else { return };
+        let Some(Pending { call, deadline, .. }) = self.pending.remove(&number) else { return };
         ctx.cancel(deadline.unwrap_or(Timer::NONE));
-        self.inputs.push_back(json!({ "input": "written", "id": id, "outcome": outcome }));
+        self.inputs.push_back(json!({ "input": "written", "id": call.id, "outcome": outcome }));
     }
 
     /// `may_lead` is false once the program's term is known to have ended.
     pub(crate) fn on_timer(&mut self, tag: Tag, may_lead: bool, ctx: &mut Ctx<'_>) -> bool {
         match tag.kind {
             SEND => {
-                let pending = self.pending.get_mut(&tag.arg).expect("it has not been sent");
-                pending.deadline = Some(ctx.arm(pending.timeout, Tag::with(TIMEOUT, tag.arg)));
-                let write = pending.write;
-                self.send(Message::Write(write), ctx);
+                self.is_local = self.pending[&tag.arg].call.is_local;
+                self.execute(tag.arg, ctx);
                 if !self.is_periodic && !std::mem::replace(&mut self.has_led, true) {
                     ctx.arm(PRESENCE_INTERVAL, Tag::new(PRESENCE));
                 }
             }
             TIMEOUT => self.disconnect(ctx),
             PRESENCE => {
-                let stalled = self.conn.and_then(|conn| ctx.unacknowledged_for(conn));
-                if self.pending.is_empty() && Some(PRESENCE_TIMEOUT) < stalled {
-                    self.disconnect(ctx);
-                }
+                self.drop_stalled_connection(ctx);
                 if may_lead {
-                    self.send(Message::Present, ctx);
+                    // The resource does not know who made the last local write.
+                    let message = if self.is_local { Message::Committed } else { Message::Present };
+                    self.send(message, ctx);
                 }
                 ctx.arm(PRESENCE_INTERVAL, Tag::new(PRESENCE));
             }

@@ -5,7 +5,7 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::history::HistoryEvent;
 
 use super::{
-    Checker, Findings, Gap, Property, copies, log, process, role, service, session, state,
+    Checker, Findings, Gap, Property, copies, log, process, role, service, session, state, writers,
 };
 
 /// Generates one field per checker instead of a list of trait objects, whose indirect calls are
@@ -71,6 +71,7 @@ checkers! {
     monotone: session::monotone::Monotone,
     converges: state::Converges,
     copies: copies::ReplicasCounted,
+    writers: writers::Writers,
 }
 
 fn finish(checker: &mut impl Checker, end: SimTime, findings: &mut Findings) {

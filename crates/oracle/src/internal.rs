@@ -8,6 +8,7 @@ use crate::runbook::RunbookChecker;
 pub use crate::runbook::steps::{Action as RunbookAction, RunbookStep, StepLog, StepSpan};
 pub use crate::runbook::{DIVERGENCE, Replication};
 use crate::sometimes::Reached;
+pub use crate::writers::events::is_write_event;
 use crate::{Oracle, Violation};
 
 /// The time that a service has to recover after the last fault heals.

@@ -25,6 +25,7 @@ pub mod state;
 #[cfg(test)]
 mod valid_history_tests;
 pub mod verdict;
+mod writers;
 
 use std::sync::Arc;
 
@@ -133,6 +134,8 @@ pub struct Findings {
     violations: Vec<Violation>,
     /// The log positions that each of `violations` concerns.
     cited: Vec<Vec<Position>>,
+    /// Violations that do not end a run. They are listed last, so that they hide no other.
+    lesser: Vec<Violation>,
     gaps: Vec<Gap>,
     /// `None` unless the scenario's runbook is fuzzed.
     runbook: Option<Box<runbook::RunbookChecker>>,
@@ -299,11 +302,13 @@ impl Oracle {
     }
 
     /// Returns the violations in time order, and the reasons why any check was inconclusive.
+    /// An external program's write after a pause or a delay follows all other violations.
     pub fn finish(mut self, end: SimTime) -> (Vec<Violation>, Vec<Gap>) {
         self.checkers.finish(end, &mut self.findings);
-        let Findings { mut violations, mut gaps, runbook, .. } = self.findings;
+        let Findings { mut violations, mut gaps, runbook, lesser, .. } = self.findings;
         gaps.extend(runbook.and_then(|runbook| runbook.unfinished()));
         violations.sort_by_key(|violation| (violation.at, violation.property));
+        violations.extend(lesser);
         (violations, gaps)
     }
 }

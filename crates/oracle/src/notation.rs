@@ -10,7 +10,7 @@ pub enum Notation {
     Zxid,
     /// HDFS: `txid 61`, `epoch 1`.
     Txid,
-    /// A protected resource: `write 61`, `term 1`. An entry's content is the ID of its writer.
+    /// `write 61`, `term 1`. No built-in resource uses it, but it is released.
     Writers,
     /// Any other log: `position 61`, `term 1`.
     #[default]

@@ -57,6 +57,7 @@ struct State {
     /// Consecutive timer inputs answered with a zero-length timer.
     spins: u32,
     timers: Vec<(String, Timer)>,
+    resolves_names: bool,
 }
 
 impl<I> Clone for SystemCalls<I> {
@@ -116,6 +117,13 @@ where
     ) -> SystemCalls<I> {
         let state = State { about, peers, resources, ..State::default() };
         SystemCalls { state, interface: PhantomData }
+    }
+
+    /// Looks up a peer's address for each connection, and not only at the start.
+    #[must_use]
+    pub const fn resolving_names(mut self) -> SystemCalls<I> {
+        self.state.resolves_names = true;
+        self
     }
 
     /// Encodes an input as JSON, or returns `None` if the pipe protocol does not expose it.
@@ -178,7 +186,11 @@ where
             SystemCall::Connect { to, port, conn } => {
                 let peer = state.peers.get(&to).copied();
                 let peer = peer.ok_or_else(|| format!("unknown peer \"{to}\""))?;
-                if let Some(older) = state.conns.insert(conn, ctx.connect::<I>(peer, Port(port))) {
+                let new = match state.resolves_names {
+                    true => ctx.connect_by_name::<I>(peer, Port(port)),
+                    false => ctx.connect::<I>(peer, Port(port)),
+                };
+                if let Some(older) = state.conns.insert(conn, new) {
                     ctx.close(older);
                 }
             }

@@ -18,7 +18,6 @@ pub(super) fn notations(names: &Names) -> impl Iterator<Item = Notation> {
             // HDFS also registers resources that are not edit logs.
             ("hdfs", Some("lock" | "site" | "file-names")) => Notation::Generic,
             ("hdfs", _) => Notation::Txid,
-            ("external", Some("writes")) => Notation::Writers,
             _ => Notation::Generic,
         }
     })

@@ -99,6 +99,9 @@ impl Timeline {
             HistoryEvent::Noted { name, .. } if crate::overwrites::is_overwrite_event(name) => {
                 return;
             }
+            HistoryEvent::Noted { name, .. } if hadr_oracle::internal::is_write_event(name) => {
+                return;
+            }
             HistoryEvent::Noted { name, .. } => {
                 let Some(spec) = self.specs.get(&name).filter(|_| !is_delivery(name)) else {
                     return;

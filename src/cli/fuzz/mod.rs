@@ -413,7 +413,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     for warning in hadr_systems::simplifications::scripts::fuzzing_warnings(&target.read(&[])?) {
         print_stderr(&format!("warning: {warning}"));
     }
-    if let Some(warning) = target.alternating_writers(args.seed)? {
+    let of_writers = target.alternating_writers(args.seed)?;
+    for warning in of_writers.into_iter().chain(target.program_warnings(args.seed)?) {
         print_stderr(&format!("warning: {warning}"));
     }
     if let Some(note) = target.single_servers()?.filter(|_| !args.output.style.quiet) {

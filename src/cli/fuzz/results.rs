@@ -8,7 +8,7 @@ use hadr_faults::Kind;
 use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;
-use hadr_report::fuzz::causes;
+use hadr_report::fuzz::{causes, programs};
 use hadr_report::hypothetical::label_results;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_scenario::Scenario;
@@ -73,7 +73,7 @@ impl Results<'_> {
         (found, group): (&FailingRun, &CauseGroup),
         output: &OutputArgs,
     ) {
-        let Stored { path, shrunk, is_known, coincidence, message, record } = stored;
+        let Stored { path, shrunk, is_known, coincidence, message, record, inspection } = stored;
         let paint = output.paint();
         let verdict = paint.with(Ink::Strong, &format!("violated: {}", found.violation.property));
         output.print(&format!("{verdict}\n{}", causes::explanation(message, &group.cause)));
@@ -88,6 +88,9 @@ impl Results<'_> {
         output.print(&format!("Replay with: {}\n", replay_command(path)));
         let options = hadr_report::run::text::TextOptions { paint, details: false };
         output.print(&hadr_report::run::text::run(record, options));
+        if let Some(inspection) = inspection {
+            output.print(&programs::text(inspection, record));
+        }
         if group.accepted.is_none() {
             output.print(&causes::cause_text(group, self.searched.report.runs));
         }
@@ -121,6 +124,10 @@ impl Results<'_> {
         let by_cause = FuzzReport { found, ..self.searched.report.clone() };
         let mut json = hadr_report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
         causes::extend_json(&mut json, &self.target.acceptance(&self.searched), &self.findings);
+        let objects = json["findings"].as_array_mut().into_iter().flatten();
+        for (finding, Stored { inspection, record, .. }) in objects.zip(&self.stored) {
+            finding["state"] = inspection.as_ref().map(|it| programs::json(it, record)).into();
+        }
         hadr_report::fuzz::runbook::extend_json(&mut json, &self.target.step_coverage(&by_cause));
         notes::write_to(&self.notes, &mut json);
         json

@@ -41,6 +41,9 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     // Exercised by tests/it/external.rs.
     ("hadr.external.periodic", "no case has an external program"),
     ("hadr.external.program", "likewise"),
+    ("hadr.external.fencing-token", "likewise"),
+    ("hadr.external.max-overlap", "likewise"),
+    ("hadr.external.rotation", "likewise"),
     // Read, but not exercised by these cases.
     ("hadr.security.server-relogin", "only the case incident-kdc-away depends on it"),
     ("dfs.client.retry.policy.spec", "that policy is off"),

@@ -50,11 +50,21 @@ impl Cause {
         (self.property == other.property || self.property == Cause::ANY_PROPERTY)
             && self.injected_bugs == other.injected_bugs
             && (other.upstream_bug || !self.upstream_bug)
-            && (self.symptom.is_empty() || self.symptom == other.symptom)
+            && self.covers_symptom(&other.symptom)
             && self.needs.is_subset(&other.needs)
             && self.mechanisms.is_subset(&other.mechanisms)
             && (self.bug.is_none() || self.bug == other.bug)
             && self.min_faults <= other.min_faults
+    }
+
+    fn covers_symptom(&self, other: &str) -> bool {
+        // Release 0.3.0 had one symptom for every write of a deposed external program. Its entries
+        // keep the two causes that no program can avoid, and never cover a running leader.
+        let released = || {
+            let without_pause = other.replacen("leader that was paused,", "leader,", 1);
+            without_pause.replacen("accepted a delayed write", "accepted a write", 1)
+        };
+        self.symptom.is_empty() || self.symptom == other || self.symptom == released()
     }
 
     /// The faults that the failure needs, for display.

@@ -8,6 +8,7 @@
 //! campaigns.
 
 pub(crate) mod accepted;
+pub(crate) mod aimed;
 pub mod batch;
 pub mod cause;
 mod corpus;
@@ -247,6 +248,15 @@ impl Search<'_> {
         triage: Option<&Triage<'_>>,
         pool: &Pool<'_>,
     ) -> Result<(FuzzReport, Causes), AbortedRun> {
+        self.run_from(&[], triage, pool)
+    }
+
+    fn run_from(
+        &self,
+        aimed: &[Vec<Fault>],
+        triage: Option<&Triage<'_>>,
+        pool: &Pool<'_>,
+    ) -> Result<(FuzzReport, Causes), AbortedRun> {
         let (mut report, mut causes) = (FuzzReport::default(), Causes::default());
         let mut corpus = Corpus::seeded(self.root, &self.known);
         // Use only triggers that some run has reached.
@@ -279,10 +289,9 @@ impl Search<'_> {
             let branches =
                 Vec::from_iter((round * BRANCHES..round * BRANCHES + left).map(|ordinal| {
                     let is_planned = runbook.is_none() && !procedure::is_procedure_branch(ordinal);
-                    (
-                        ordinal,
-                        is_planned.then(|| self.branch((&reached, &corpus), &fault_free, ordinal)),
-                    )
+                    let random = || self.branch((&reached, &corpus), &fault_free, ordinal);
+                    let aimed = || self.aimed_branch(aimed, &reached, ordinal);
+                    (ordinal, is_planned.then(|| aimed().unwrap_or_else(random)))
                 }));
             let explore = |(ordinal, branch): &(u64, Option<Branch>)| {
                 let trials = match (branch, runbook) {

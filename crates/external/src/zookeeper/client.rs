@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag};
-use hadr_core::engine::time::Monotonic;
+use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_zookeeper::api::{ZkRequest, ZnodePath};
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 
@@ -18,13 +18,16 @@ use crate::payloads::Payloads;
 #[derive(Clone, Copy)]
 pub(crate) struct Features {
     pub(crate) report_timeout: bool,
+    pub(crate) report_unreachable: bool,
     pub(crate) containers: bool,
+    /// Replaces two thirds of the session timeout.
+    pub(crate) read_timeout: Option<SimDuration>,
 }
 
 #[derive(Clone)]
 pub(super) struct Client {
     pub(super) library: ZkClientLib,
-    pub(super) timeout_ms: u64,
+    pub(super) options: ZkOptions,
     /// From `zk-connect` until the program has received `expired` or `closed`.
     pub(super) is_open: bool,
     pub(super) pending: OrdMap<RequestId, Pending>,
@@ -41,13 +44,15 @@ pub(super) struct Client {
     pub(super) has_containers: bool,
     /// The program has yet to receive `zk-timeout`.
     pub(super) has_timed_out: bool,
+    /// The attempts to connect that have failed in a row, if the program wants to know.
+    failed_attempts: Option<usize>,
 }
 
 impl Client {
     pub(super) fn new(options: ZkOptions) -> Client {
         Client {
-            timeout_ms: options.session_timeout.as_millis(),
-            library: ZkClientLib::new(options),
+            library: ZkClientLib::new(options.clone()),
+            options,
             is_open: false,
             pending: OrdMap::new(),
             watches: Watches::default(),
@@ -59,6 +64,7 @@ impl Client {
             reports_timeout: false,
             has_containers: false,
             has_timed_out: false,
+            failed_attempts: None,
         }
     }
 
@@ -68,6 +74,21 @@ impl Client {
         (self.is_open, self.is_abandoned) = (true, false);
         self.reports_timeout = features.report_timeout;
         self.has_containers = features.containers;
+        self.failed_attempts = features.report_unreachable.then_some(0);
+    }
+
+    fn count_attempt(&mut self, has_failed: bool) {
+        let Some(count) = &mut self.failed_attempts else { return };
+        *count = if self.library.is_connected() { 0 } else { *count + usize::from(has_failed) };
+    }
+
+    /// Whether the program must now receive `zk-unreachable`.
+    pub(super) fn take_failed_round(&mut self) -> bool {
+        let has_failed = Some(self.options.servers.len()) <= self.failed_attempts;
+        if has_failed {
+            self.failed_attempts = Some(0);
+        }
+        has_failed
     }
 
     /// Closes the connection, after which the library reconnects.
@@ -79,7 +100,7 @@ impl Client {
 
     /// Closes the client but not its session, which lasts until the server expires it.
     pub(super) fn abandon(&mut self, ctx: &mut Ctx<'_>) {
-        (self.is_abandoned, self.reports_timeout) = (true, false);
+        (self.is_abandoned, self.reports_timeout, self.failed_attempts) = (true, false, None);
         self.disconnect(ctx);
         self.library.close(ctx);
     }
@@ -93,7 +114,11 @@ impl Client {
         // An attempt that was in progress must not succeed, or the library would close the session.
         let is_cut_short = self.is_abandoned && event == ConnEvent::Connected;
         let event = if is_cut_short { ConnEvent::Reset } else { event };
+        let was_connected = self.library.is_connected();
         let is_own = self.library.on_connection(conn, event, ctx);
+        let is_progress =
+            matches!(event, ConnEvent::Connected | ConnEvent::Message(_) | ConnEvent::Drained);
+        self.count_attempt(is_own && !was_connected && !is_progress);
         if is_own && matches!(event, ConnEvent::Connected | ConnEvent::Message(_)) {
             (self.conn, self.last_heard) = (Some(conn), ctx.now().monotonic);
         }
@@ -102,6 +127,8 @@ impl Client {
 
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let is_own = self.library.on_timer(tag, ctx);
+        // The library's first timer is its connect timeout.
+        self.count_attempt(tag.kind == self.options.base_kind);
         if is_own && self.reports_timeout {
             self.check_silence(ctx.now().monotonic);
         }

@@ -4,6 +4,7 @@ mod client;
 mod containers;
 mod replies;
 mod requests;
+mod survey;
 mod watches;
 
 use std::sync::Arc;
@@ -24,12 +25,15 @@ pub(crate) use self::client::Features;
 use self::containers::Containers;
 use self::replies::{ReplyEncoder, session_text};
 pub(crate) use self::requests::Request;
-use crate::events::{SESSION, note};
+pub(crate) use self::survey::Survey;
+use crate::events::{SESSION, ZK_WRITE_SENT, note};
+use crate::inspection::Inspect;
 use crate::leadership::Leadership;
 use crate::shared::Shared;
 
 const TIMER_BASE: u32 = 0x100;
 const CLIENTS_MAX: u32 = 16;
+const SURVEY_TIMEOUT: SimDuration = SimDuration::from_secs(6);
 const TIMEOUT_MS_MAX: u64 = i32::MAX as u64;
 
 /// The states of a session, in the order of the phrase of `SESSION`.
@@ -85,6 +89,21 @@ impl Sessions {
         !self.clients.is_empty()
     }
 
+    pub(crate) fn longest_timeout(&self) -> Option<SimDuration> {
+        self.clients.values().map(|client| client.library.session_timeout()).max()
+    }
+
+    fn options(&self, client: u32, session_timeout: SimDuration) -> ZkOptions {
+        let base_kind = TIMER_BASE + client * ZkClientLib::TIMER_KINDS;
+        ZkOptions { servers: self.servers.clone(), session_timeout, silence_max: None, base_kind }
+    }
+
+    /// Returns `None` if the program does not use ZooKeeper.
+    pub(crate) fn survey(&self, command: Inspect, ctx: &mut Ctx<'_>) -> Option<Survey> {
+        let options = self.options(CLIENTS_MAX, SURVEY_TIMEOUT);
+        self.is_used().then(|| Survey::start(options, command, ctx))
+    }
+
     pub(crate) fn connect(
         &mut self,
         client: u32,
@@ -100,18 +119,14 @@ impl Sessions {
                 "`client` must be below {CLIENTS_MAX}, and `timeout_ms` from 1 to {TIMEOUT_MS_MAX}"
             ));
         }
-        let options = ZkOptions {
-            servers: self.servers.clone(),
-            session_timeout: SimDuration::from_millis(timeout_ms),
-            silence_max: None,
-            base_kind: TIMER_BASE + client * ZkClientLib::TIMER_KINDS,
-        };
+        let (timeout, silence_max) = (SimDuration::from_millis(timeout_ms), features.read_timeout);
+        let options = ZkOptions { silence_max, ..self.options(client, timeout) };
         let entry = self.clients.entry(client).or_insert_with(|| Client::new(options));
         if entry.is_open || entry.library.is_alive() {
             return Err("`zk-connect` on an open session; wait for `expired` or `closed`".into());
         }
-        if entry.timeout_ms != timeout_ms {
-            return Err("a client's `timeout_ms` cannot change; use another `client`".to_string());
+        if (entry.options.session_timeout, entry.options.silence_max) != (timeout, silence_max) {
+            return Err("a client's timeouts cannot change; use another `client`".to_string());
         }
         entry.start(features, ctx);
         Ok(())
@@ -176,6 +191,10 @@ impl Sessions {
             leadership.on_ephemeral_requested(client);
         }
         entry.pending.insert(entry.library.request(wire, ctx), Pending { id, request, purpose });
+        // Status updates are frequent, and decide nothing.
+        if matches!(purpose, Purpose::Contest) {
+            ctx.tracepoint(ZK_WRITE_SENT.tracepoint());
+        }
         Ok(())
     }
 
@@ -206,6 +225,9 @@ impl Sessions {
             if std::mem::take(&mut client.has_timed_out) {
                 return Some(json!({ "input": "zk-timeout", "client": number }));
             }
+            if client.take_failed_round() {
+                return Some(json!({ "input": "zk-unreachable", "client": number }));
+            }
         }
         loop {
             let (number, (event, zxid)) =
@@ -228,7 +250,7 @@ impl Sessions {
                     if !is_wanted {
                         continue;
                     }
-                    leadership.on_news(true_time(ctx));
+                    leadership.on_notification(true_time(ctx));
                     json!({ "input": "zk-watch", "path": *path, "event": event_name(kind) })
                 }
                 ZkEvent::Reply { id, result } => {
@@ -283,6 +305,9 @@ impl Sessions {
             let (payloads, session) = (&self.shared.payloads, client.library.session());
             ReplyEncoder { payloads, session, zxid: *zxid }.encode(&request, result)
         };
+        if !matches!(result, Err(ZkError::ConnectionLoss | ZkError::SessionExpired)) {
+            leadership.on_reply(*zxid);
+        }
         match (purpose, result) {
             (Purpose::Contest, Ok(_)) => leadership.on_news(true_time(ctx)),
             (Purpose::Overwrite, Ok(_)) => leadership.on_overwritten(true_time(ctx)),

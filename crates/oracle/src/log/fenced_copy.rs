@@ -7,9 +7,9 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
-use hadr_core::history::{ContentHash, HistoryEvent, ResourceName, Term, kind};
+use hadr_core::history::{HistoryEvent, ResourceName, Term, kind};
 
-use crate::{Checker, Evidence, Findings, Notation, Property};
+use crate::{Checker, Evidence, Findings, Property};
 
 pub const PROPERTY: Property = Property {
     name: "log/fenced-copy",
@@ -20,38 +20,28 @@ pub const PROPERTY: Property = Property {
 /// The highest term stored by each replica.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FencedCopy {
-    newest: OrdMap<(ResourceName, ProcessId), (Term, EventId, ContentHash)>,
+    newest: OrdMap<(ResourceName, ProcessId), (Term, EventId)>,
 }
 
 impl Checker for FencedCopy {
     const OBSERVED_KINDS: &[u16] = &[kind::DURABLE];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
-        let HistoryEvent::Durable { resource, term, position, content } = *decoded else { return };
-        let stored = (term, entry.event, content);
+        let HistoryEvent::Durable { resource, term, position, .. } = *decoded else { return };
+        let stored = (term, entry.event);
         let newest = self.newest.entry((resource, entry.by)).or_insert(stored);
         if newest.0 <= term {
             *newest = stored;
             return;
         }
-        let claim = if findings.notation(resource) == Notation::Writers {
-            let writer = |ContentHash(id)| findings.process(ProcessId(id.try_into().unwrap_or(0)));
-            format!(
-                "{} accepted a write from {}, a deposed leader, after one from {}",
-                findings.process(entry.by),
-                writer(content),
-                writer(newest.2)
-            )
-        } else {
-            format!(
-                "{} stored {} of {} from a writer in {} after storing an entry from {}",
-                findings.process(entry.by),
-                findings.position(resource, position),
-                findings.resource(resource),
-                findings.term(resource, term),
-                findings.term(resource, newest.0)
-            )
-        };
+        let claim = format!(
+            "{} stored {} of {} from a writer in {} after storing an entry from {}",
+            findings.process(entry.by),
+            findings.position(resource, position),
+            findings.resource(resource),
+            findings.term(resource, term),
+            findings.term(resource, newest.0)
+        );
         let events = vec![newest.1, entry.event];
         findings.report_citing(entry.at, PROPERTY.name, Evidence { claim, events }, &[position]);
     }
@@ -59,7 +49,7 @@ impl Checker for FencedCopy {
 
 #[cfg(test)]
 mod tests {
-    use hadr_core::history::Position;
+    use hadr_core::history::{ContentHash, Position};
 
     use super::*;
     use crate::run_checker;

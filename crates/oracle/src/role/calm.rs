@@ -8,6 +8,7 @@ use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{HistoryEvent, ResourceName, Role, kind};
 
+use crate::writers::events::WriterEvent;
 use crate::{Checker, Findings, Property};
 
 pub const PROPERTY: Property = Property {
@@ -25,14 +26,18 @@ const CHANGES_MAX: u32 = 2;
 pub(crate) struct NoFlapping {
     healed: Option<SimTime>,
     changes: OrdMap<ResourceName, (u32, EventId)>,
+    /// The groups of external programs, and whether they are meant to take turns.
+    rotates: OrdMap<ResourceName, bool>,
 }
 
 impl Checker for NoFlapping {
-    const OBSERVED_KINDS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED];
+    const OBSERVED_KINDS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED, kind::NOTED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if *decoded == HistoryEvent::Healed {
             self.healed = Some(entry.at);
+        } else if let Some(WriterEvent::Policy(policy)) = WriterEvent::read(decoded) {
+            self.rotates.insert(policy.group, policy.rotates);
         }
         let HistoryEvent::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } =
             *decoded
@@ -42,6 +47,11 @@ impl Checker for NoFlapping {
         if self.healed.is_none_or(|healed| entry.at <= healed + SETTLING) {
             return;
         }
+        let advice = match self.rotates.get(&resource) {
+            Some(true) => return,
+            Some(false) => "; if the programs take turns, set hadr.external.rotation = true",
+            None => "",
+        };
         let (changes, first) = self.changes.entry(resource).or_insert((0, entry.event));
         *changes += 1;
         let (changes, first) = (*changes, *first);
@@ -49,7 +59,7 @@ impl Checker for NoFlapping {
             let group = findings.resource(resource);
             let claim = format!(
                 "{group} changed its leader {changes} times more than {SETTLING} s after all \
-                 faults healed"
+                 faults healed{advice}"
             );
             findings.report_conflict(&PROPERTY, entry, first, claim);
         }

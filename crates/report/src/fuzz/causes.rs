@@ -60,6 +60,21 @@ fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
+/// The page of the manual that describes a mechanism.
+fn page_of(mechanism: &str) -> &'static str {
+    match mechanism {
+        "kafka-broker-ahead-of-quorum" => "upstream-bugs/kafka.md",
+        "journalnode-hides-its-lag" => "upstream-bugs/hdfs-observers.md",
+        "journalnode-lists-overlapping-segments" => "upstream-bugs/hdfs-edit-tailing.md",
+        "sync-ddl-on-standby-catalogd"
+        | "catalog-topic-update-lost"
+        | "catalogd-misses-its-demotion" => "upstream-bugs/impala.md",
+        "zookeeper-rejoins-with-full-disk" => "upstream-bugs/zookeeper-storage.md",
+        "kudu-keeps-silent-connection" => "systems/kudu.md",
+        _ => "reference/fuzzing.md#causes",
+    }
+}
+
 /// What a finding violates and what is known about its cause, as indented lines.
 pub fn explanation(message: &str, cause: &Cause) -> String {
     let mut lines = Vec::from_iter(message.splitn(2, "; ").map(printable));
@@ -69,7 +84,10 @@ pub fn explanation(message: &str, cause: &Cause) -> String {
     if cause.min_faults == 1 {
         lines.push("one fault is enough".to_string());
     }
-    lines.extend(cause.mechanisms.iter().map(|mechanism| format!("mechanism: {mechanism}")));
+    for mechanism in &cause.mechanisms {
+        lines.push(format!("mechanism: {mechanism}"));
+        lines.push(format!("its cause, and any workaround: docs/{}", page_of(mechanism)));
+    }
     if let Some(bug) = known_bugs::all().find(|bug| Some(bug.name) == cause.bug.as_deref()) {
         lines.push(format!("known upstream bug {}: {}", bug.name, bug.meaning));
     }

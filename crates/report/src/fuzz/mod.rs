@@ -2,6 +2,7 @@
 
 pub mod causes;
 pub mod json;
+pub mod programs;
 pub mod runbook;
 pub mod scores;
 pub mod text;

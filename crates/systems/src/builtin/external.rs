@@ -1,13 +1,16 @@
 //! Ties external programs to hadr's commands.
 
 use hadr_campaign::internal::{Facts, Services};
+use hadr_core::engine::SimDuration;
 use hadr_core::history::EventName;
+use hadr_core::internal::programs::EXTERNAL_ROLE;
 use hadr_core::model::Placed;
-use hadr_external::keys::PERIODIC;
-use hadr_external::system::{NEW_WRITER, SERVICE, SYSTEM, WRITE_REJECTED};
+use hadr_external::keys::{FENCING_TOKEN, MAX_OVERLAP, PERIODIC};
+use hadr_external::system::{NEW_WRITER, SERVICE, SYSTEM, WRITE_APPLIED, WRITE_REJECTED};
+use hadr_scenario::Scenario;
 use hadr_status::View;
 
-use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};
 use crate::fault_coverage::common::{BASIC, DISK, NO_CPU, RESOLVED_AGAIN};
@@ -42,7 +45,7 @@ const FACTS: Facts = Facts {
 const COVERAGE: Declaration = Declaration {
     defaults: &[
         BASIC,
-        (DISK, NotModelled("an external program's files are not simulated")),
+        (DISK, Modelled),
         (&[Load], NO_CPU),
         (&[Dns], RESOLVED_AGAIN),
         (&[Clock], Modelled),
@@ -51,8 +54,37 @@ const COVERAGE: Declaration = Declaration {
     watermarks: &[],
 };
 
+/// A leader whose last write is more recent is still at work.
+const WRITE_INTERVAL_MAX: SimDuration = SimDuration::from_secs(10);
+
+/// The writes of a deposed leader that the scenario declares to be no violation.
+pub(crate) fn stated_limits(scenario: &Scenario) -> Vec<String> {
+    let programs = scenario.topology.processes.iter().filter(|it| it.built_by == EXTERNAL_ROLE);
+    let limits = programs.flat_map(|program| {
+        let config = scenario.settings.config_of(program);
+        let no_token = (!config.get(FENCING_TOKEN)).then(|| {
+            "without a fencing token, a leader that was paused, or a write that was delayed, can \
+             still act after the successor; neither counts as a violation"
+                .to_string()
+        });
+        let overlap = Some(config.get(MAX_OVERLAP)).filter(|overlap| !overlap.is_zero());
+        let overlap = overlap.map(|overlap| {
+            format!("two running leaders may both write for up to {}", hadr_text::exact(overlap))
+        });
+        no_token.into_iter().chain(overlap)
+    });
+    limits.collect()
+}
+
 fn needs(view: &dyn View, resource: &Placed) -> Check {
     let programs = Servers::of(view, resource, "external");
+    let has_written = |store: &Placed| {
+        let last = view.last_event(store.process, EventName::named(WRITE_APPLIED));
+        last.is_some_and(|last| view.world().now() <= last + WRITE_INTERVAL_MAX)
+    };
+    if has_written(resource) || programs.reachable().any(has_written) {
+        return Ok(());
+    }
     programs.any()?;
     Servers::of(view, resource, "zookeeper").quorum()?;
     let names = Vec::from_iter(programs.reachable().map(|program| program.name.as_str()));

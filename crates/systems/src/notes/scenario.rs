@@ -29,6 +29,7 @@ pub(super) fn notes(scenario: &Scenario, registry: &Registry) -> impl Iterator<I
         (NoteKind::Hypothetical, Vec::from_iter(hypothetical)),
         (NoteKind::NotModelled, crate::fault_coverage::warnings(scenario)),
         (NoteKind::NotModelled, Vec::from_iter(kerberos_without_kdc(scenario))),
+        (NoteKind::Risk, crate::builtin::external::stated_limits(scenario)),
         (NoteKind::IgnoredSetting, Vec::from_iter(ignored_settings(scenario))),
         (NoteKind::IgnoredSetting, crate::ineffective_settings::warnings(scenario)),
         (NoteKind::AdjustedSetting, crate::session_timeouts::warnings(scenario, registry)),

@@ -340,7 +340,10 @@ fn split_brain(page: &mut String, record: &Record, TextOptions { paint, details 
         .partition(|resource| Grade::of(resource.found.grade()) == Grade::None);
     match (split.is_empty(), unaffected.is_empty()) {
         (true, true) => return,
-        (true, false) => line(page, &format!("{title}  {}", paint.with(Ink::Good, "none"))),
+        (true, false) => {
+            let (ink, text) = absent_split_brain(record);
+            line(page, &format!("{title}  {}", paint.with(ink, text)));
+        }
         (false, _) => line(page, &title),
     }
     for resource in split {
@@ -352,6 +355,23 @@ fn split_brain(page: &mut String, record: &Record, TextOptions { paint, details 
     if details && !unaffected.is_empty() {
         let names: Vec<_> = unaffected.iter().map(|resource| resource.resource.as_str()).collect();
         line(page, &hanging("  none in ", &names.join(", ")));
+    }
+}
+
+/// An external program's terms are known only if it records them, and its writes are judged by a
+/// property instead.
+fn absent_split_brain(record: &Record) -> (Ink, &'static str) {
+    if record.services.iter().all(|service| service.name != hadr_external::system::SERVICE) {
+        return (Ink::Good, "none");
+    }
+    let is_leadership = |resource: &str| resource.ends_with(hadr_external::system::LEADERSHIP);
+    let has_claims = !(record.active_at_onset.is_empty() && record.active_at_end.is_empty())
+        || record.failovers.iter().any(|failover| is_leadership(&failover.resource));
+    let has_stale_write = record.violations.iter().any(|it| it.property == "log/fenced-copy");
+    match (has_claims, has_stale_write) {
+        (false, _) => (Ink::Doubt, "not measured, because no program recorded a term"),
+        (true, true) => (Ink::Bad, "no two leaders at once, but a deposed one wrote"),
+        (true, false) => (Ink::Good, "none"),
     }
 }
 

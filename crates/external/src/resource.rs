@@ -1,10 +1,8 @@
 //! The resource that only a leader may write to, such as a database or a shared disk.
 //!
-//! It records each accepted write under its writer's term, so that `log/fenced-copy` finds a write
-//! from a deposed leader. It is also the client of the service `protected-write`: a request waits
-//! for the next accepted write, so that the liveness checker finds a missing leader.
-
-mod terms;
+//! It rejects an outdated fencing token, and records each accepted write for `log/fenced-copy`. It
+//! is also the client of the service `protected-write`: a request waits for the next accepted
+//! write, so that the liveness checker finds a missing leader.
 
 use std::collections::VecDeque;
 
@@ -13,24 +11,29 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{
     Conn, ConnEvent, DiskOutcome, Input, Interface, Port, Process, Tag,
 };
-use hadr_core::engine::storage::volume::FileName;
-use hadr_core::engine::time::SimTime;
-use hadr_core::history::{ContentHash, HistoryEvent, Outcome, Position, ResourceName};
+use hadr_core::engine::storage::volume::{FileName, Record};
+use hadr_core::history::Outcome;
 use hadr_core::model::{Operation, Operations};
 
-use self::terms::Terms;
-use crate::events::{AUDIT_ENDED, NEW_WRITER, REJECTED, note};
+use crate::events::{AUDIT_ENDED, NEW_WRITER, REJECTED, WRITE_APPLIED, note};
 
 pub(crate) const PORT: Port = Port(7_000);
-const FILE: FileName = FileName("terms", 0);
+const FILE: FileName = FileName("fence", 0);
 const SAVED: u32 = 1;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Write {
     pub(crate) number: u64,
     pub(crate) token: Option<u64>,
-    /// Only the check reads this. A real resource would not know it.
-    pub(crate) leader_since: SimTime,
+    /// Whether a pause came between the decision and the system call. Only the check reads this.
+    pub(crate) was_held: bool,
+}
+
+impl Write {
+    pub(crate) fn record_applied(self, writer: ProcessId, raises_token: bool, ctx: &mut Ctx<'_>) {
+        let fields = [writer.0.into(), self.number, raises_token.into(), self.was_held.into()];
+        note(WRITE_APPLIED, fields, ctx);
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -42,6 +45,8 @@ pub(crate) enum Message {
     },
     /// Stands for the work of a leader that writes only when it takes over.
     Present,
+    /// The sender has made a local write, which its clients can use.
+    Committed,
     /// From the runner.
     StopLoad,
     /// From the runner. Requests only wait for a write, so there is nothing to read back.
@@ -59,6 +64,7 @@ impl Interface for ProtectedResource {
             Message::Write(_) => "write",
             Message::Written { .. } => "written",
             Message::Present => "present",
+            Message::Committed => "committed",
             Message::StopLoad => "stop-load",
             Message::Audit => "audit",
         }
@@ -69,23 +75,47 @@ impl Interface for ProtectedResource {
     }
 }
 
+/// What the resource keeps on its disk.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Fence {
+    writer: Option<ProcessId>,
+    highest_token: Option<u64>,
+}
+
+impl Record for Fence {
+    fn bytes(&self) -> u32 {
+        64
+    }
+}
+
+impl Fence {
+    /// The state after a write, or the token that rejects it.
+    fn after(self, writer: ProcessId, write: Write) -> Result<Fence, u64> {
+        match write.token.zip(self.highest_token) {
+            Some((token, highest)) if token < highest => Err(highest),
+            Some(_) | None => {
+                let highest_token = self.highest_token.max(write.token);
+                Ok(Fence { writer: Some(writer), highest_token })
+            }
+        }
+    }
+}
+
 #[derive(Clone)]
 pub(crate) struct Resource {
-    name: ResourceName,
-    terms: Terms,
+    fence: Fence,
     /// The first write waits for the disk while `saving` is set.
     queue: VecDeque<(Conn, ProcessId, Write)>,
-    saving: Option<Terms>,
+    saving: Option<Fence>,
     writes: u64,
     operations: Operations,
     waiting: Vec<(usize, Operation)>,
 }
 
 impl Resource {
-    pub(crate) fn new(name: ResourceName, operations: Operations) -> Resource {
+    pub(crate) fn new(operations: Operations) -> Resource {
         Resource {
-            name,
-            terms: Terms::default(),
+            fence: Fence::default(),
             queue: VecDeque::new(),
             saving: None,
             writes: 0,
@@ -96,56 +126,47 @@ impl Resource {
 
     fn process_queue(&mut self, ctx: &mut Ctx<'_>) {
         while self.saving.is_none()
-            && let Some(&(conn, writer, write)) = self.queue.front()
+            && let Some(&(_, writer, write)) = self.queue.front()
         {
-            let mut after = self.terms.clone();
-            let admitted = after.admit(writer, write);
-            // A token that is forgotten in a power loss would no longer fence older ones.
-            if after.must_be_saved(&self.terms) {
-                ctx.replace(FILE, after.clone(), Tag::new(SAVED));
-                self.saving = Some(after);
-                return;
+            match self.fence.after(writer, write) {
+                // A token that is forgotten in a power loss would no longer fence older ones.
+                Ok(after) if after != self.fence => {
+                    ctx.replace(FILE, after, Tag::new(SAVED));
+                    self.saving = Some(after);
+                }
+                verdict => self.answer_first(verdict, ctx),
             }
-            self.terms = after;
-            self.answer((conn, writer, write), admitted, ctx);
         }
     }
 
     fn on_saved(&mut self, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
-        let (conn, writer, write) = self.queue[0];
-        self.saving = None;
+        let saved = self.saving.take().expect("only the fence is saved");
         if outcome == DiskOutcome::Done {
-            if self.terms.writer() != Some(writer) {
-                note(NEW_WRITER, [writer.0.into(), 0, 0], ctx);
-            }
-            let admitted = self.terms.admit(writer, write);
-            self.answer((conn, writer, write), admitted, ctx);
+            self.answer_first(Ok(saved), ctx);
         } else {
             self.queue.pop_front();
         }
         self.process_queue(ctx);
     }
 
-    fn answer(
-        &mut self,
-        (conn, writer, write): (Conn, ProcessId, Write),
-        admitted: terms::Admitted,
-        ctx: &mut Ctx<'_>,
-    ) {
-        self.queue.pop_front();
-        match admitted {
-            Ok(term) => {
+    fn answer_first(&mut self, verdict: Result<Fence, u64>, ctx: &mut Ctx<'_>) {
+        let (conn, writer, write) = self.queue.pop_front().expect("a write was judged");
+        match verdict {
+            Ok(after) => {
+                let before = std::mem::replace(&mut self.fence, after);
+                if before.writer != after.writer {
+                    note(NEW_WRITER, [writer.0.into()], ctx);
+                }
+                let highest = before.highest_token;
+                write.record_applied(writer, highest.is_some() && highest < write.token, ctx);
                 self.writes += 1;
-                let position = Position(u64::from(ctx.starts() - 1) << 32 | self.writes);
-                let content = ContentHash(writer.0.into());
-                ctx.record(HistoryEvent::Durable { resource: self.name, term, position, content });
                 self.serve_requests(ctx);
             }
             Err(highest) => {
                 note(REJECTED, [writer.0.into(), write.token.unwrap_or_default(), highest], ctx);
             }
         }
-        let (number, is_accepted) = (write.number, admitted.is_ok());
+        let (number, is_accepted) = (write.number, verdict.is_ok());
         ctx.send::<ProtectedResource>(conn, Message::Written { number, is_accepted });
     }
 
@@ -165,7 +186,8 @@ impl Resource {
                 self.queue.push_back((conn, sender, write));
                 self.process_queue(ctx);
             }
-            Message::Present if self.terms.writer() == Some(sender) => self.serve_requests(ctx),
+            Message::Present if self.fence.writer == Some(sender) => self.serve_requests(ctx),
+            Message::Committed => self.serve_requests(ctx),
             Message::Present | Message::Written { .. } | Message::StopLoad | Message::Audit => {}
         }
     }
@@ -175,8 +197,8 @@ impl Process for Resource {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                let saved = ctx.records::<Terms>(FILE).and_then(|log| log.last().cloned());
-                self.terms = saved.unwrap_or_default();
+                let saved = ctx.records::<Fence>(FILE).and_then(|log| log.last().copied());
+                self.fence = saved.unwrap_or_default();
                 ctx.listen::<ProtectedResource>(PORT);
                 self.operations.start(ctx);
             }

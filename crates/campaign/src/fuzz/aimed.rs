@@ -1,0 +1,43 @@
+//! Runs given schedules before any random one.
+//!
+//! A seed of the corpus is only varied, and may never be picked. A schedule that aims at a single
+//! message must run as it is.
+
+use hadr_core::engine::time::SimDuration;
+use hadr_faults::Fault;
+use hadr_faults::draw::{FaultSpace, PlanGenerator};
+
+use super::cause::Causes;
+use super::triage::Triage;
+use super::{AbortedRun, Branch, FORKS, FuzzReport, Search};
+use crate::pool::Pool;
+
+/// Like [`Search::run_triaged`], but the first runs have the schedules `aimed`.
+///
+/// # Errors
+/// Returns the first run that panicked.
+pub fn run_aimed(
+    search: &Search<'_>,
+    aimed: &[Vec<Fault>],
+    triage: &Triage<'_>,
+    pool: &Pool<'_>,
+) -> Result<(FuzzReport, Causes), AbortedRun> {
+    search.run_from(aimed, Some(triage), pool)
+}
+
+impl Search<'_> {
+    /// The branch with this ordinal, if it consists of aimed schedules. Variations fill the last.
+    pub(super) fn aimed_branch(
+        &self,
+        aimed: &[Vec<Fault>],
+        fault_space: &FaultSpace,
+        ordinal: u64,
+    ) -> Option<Branch> {
+        let size = usize::try_from(FORKS).ok()?;
+        let plans = aimed.chunks(size).nth(usize::try_from(ordinal).ok()?)?;
+        let mut generator = PlanGenerator::new(fault_space, self.root, ordinal);
+        let variations = aimed.iter().cycle().map(|it| generator.mutated(it, SimDuration::ZERO));
+        let forks = plans.iter().cloned().chain(variations).take(size).collect();
+        Some(Branch { seed: self.root.wrapping_add(ordinal), plan: Vec::new(), forks })
+    }
+}

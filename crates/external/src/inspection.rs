@@ -1,0 +1,86 @@
+//! Shows what the programs wait for, and the znodes, at one instant of a run.
+//!
+//! It works on a copy of the world, so the run itself does not change.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::Interface;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::world::World;
+use hadr_core::internal::programs::EXTERNAL_ROLE;
+use serde::Serialize;
+
+/// Lets a new client try every server, one of which may be silent.
+const PATIENCE: SimDuration = SimDuration::from_secs(10);
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Znode {
+    pub path: String,
+    /// The session that owns an ephemeral node.
+    pub session: Option<u64>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct ProgramState {
+    pub name: String,
+    /// False if the process is down or paused.
+    pub is_running: bool,
+    /// The program's answer to `inspect`. Empty if it does not offer one.
+    pub threads: Vec<String>,
+    #[serde(skip)]
+    pub warnings: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Inspection {
+    /// In order of their paths. `None` if no program could read them.
+    pub znodes: Option<Vec<Znode>>,
+    /// Whether there are further nodes.
+    pub is_truncated: bool,
+    pub programs: Vec<ProgramState>,
+}
+
+/// The command to a program's process, which fills in the result.
+#[derive(Clone, Default)]
+pub(crate) struct Inspect {
+    result: Arc<Mutex<Inspection>>,
+    /// The index of the recipient in `Inspection::programs`.
+    pub(crate) program: usize,
+}
+
+impl Inspect {
+    pub(crate) fn result(&self) -> MutexGuard<'_, Inspection> {
+        self.result.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Interface for Inspect {
+    const NAME: &'static str = EXTERNAL_ROLE;
+    type Message = Inspect;
+
+    fn kind(_command: &Inspect) -> &'static str {
+        "inspect"
+    }
+
+    fn bytes(_command: &Inspect) -> u32 {
+        0 // not on the wire
+    }
+}
+
+/// Inspects these processes of the role `external`.
+pub fn inspect(world: &World, programs: &[ProcessId]) -> Inspection {
+    let (mut world, command) = (world.clone(), Inspect::default());
+    for (program, process) in programs.iter().enumerate() {
+        command.result().programs.push(ProgramState {
+            name: world.process_name(*process).to_string(),
+            is_running: false,
+            threads: Vec::new(),
+            warnings: Vec::new(),
+        });
+        world.command::<Inspect>(*process, Inspect { program, ..command.clone() });
+    }
+    let deadline = world.now() + PATIENCE;
+    while command.result().znodes.is_none() && world.step_by(deadline) {}
+    command.result().clone()
+}

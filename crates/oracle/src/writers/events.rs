@@ -1,0 +1,71 @@
+//! The events in which external programs and their protected resource report writes.
+//!
+//! The released `HistoryEvent` cannot gain a variant, so these are named events.
+
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::{EventName, HistoryEvent, ResourceName};
+
+use super::terms::TermStart;
+
+pub(super) const POLICY: EventName = EventName::named("external/policy");
+pub(super) const PAUSED: EventName = EventName::named("external/paused");
+pub(super) const DECIDED: EventName = EventName::named("external/write-decided");
+pub(super) const APPLIED: EventName = EventName::named("external/write-applied");
+
+/// Whether the event occurs for each write, and so is too frequent for a timeline.
+pub fn is_write_event(name: EventName) -> bool {
+    name == DECIDED || name == APPLIED
+}
+
+/// What the user has declared about a group of programs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Policy {
+    /// The resource for which the group's programs claim a role.
+    pub(crate) group: ResourceName,
+    pub(super) has_token: bool,
+    pub(super) overlap_max: SimDuration,
+    pub(crate) rotates: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum WriterEvent {
+    /// From a program, when it starts.
+    Policy(Policy),
+    /// From a program, when it resumes.
+    Paused { length: SimDuration, session_timeout: SimDuration },
+    /// From a program.
+    Decided { number: u64, term: TermStart },
+    /// From the resource, or from the program if the write is local.
+    Applied { writer: ProcessId, number: u64, raises_token: bool, was_held: bool },
+}
+
+impl WriterEvent {
+    pub(crate) fn read(event: &HistoryEvent) -> Option<WriterEvent> {
+        let HistoryEvent::Noted { name, fields } = *event else { return None };
+        let [first, second, third, fourth] = fields;
+        Some(match name {
+            POLICY => WriterEvent::Policy(Policy {
+                group: ResourceName(first.try_into().ok()?),
+                has_token: second != 0,
+                overlap_max: SimDuration::from_millis(third),
+                rotates: fourth != 0,
+            }),
+            PAUSED => WriterEvent::Paused {
+                length: SimDuration::from_millis(first),
+                session_timeout: SimDuration::from_millis(second),
+            },
+            DECIDED => {
+                let (at, zxid) = (SimTime::from_nanos(second), (third != 0).then_some(third));
+                WriterEvent::Decided { number: first, term: TermStart { at, zxid } }
+            }
+            APPLIED => WriterEvent::Applied {
+                writer: ProcessId(first.try_into().ok()?),
+                number: second,
+                raises_token: third != 0,
+                was_held: fourth != 0,
+            },
+            _ => return None,
+        })
+    }
+}

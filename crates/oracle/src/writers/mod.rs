@@ -1,0 +1,208 @@
+//! Checks `log/fenced-copy` for external programs, and says why a deposed leader still wrote.
+//!
+//! No program can prevent a write after a pause, or one that the network delays, unless the
+//! resource checks a fencing token. A running leader can stop. The first two causes therefore do
+//! not end a run, so that they never hide the third.
+
+pub(crate) mod events;
+mod terms;
+#[cfg(test)]
+mod tests;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::{HistoryEvent, ResourceName, kind};
+
+use self::events::{Policy, WriterEvent};
+use self::terms::{Takeover, TermStart, Terms};
+use crate::log::fenced_copy::PROPERTY;
+use crate::{Checker, Evidence, Findings, Property, Violation};
+
+/// A run continues for this long after a deposed leader's write, to see whether the writes stop.
+const OBSERVATION: SimDuration = SimDuration::from_secs(30);
+const TOKEN_ADVICE: &str = "only a fencing token prevents this; if the resource cannot check one, \
+                            set hadr.external.fencing-token = false";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    Paused,
+    Delayed,
+    /// With the time for which the leader has gone on.
+    Running(SimDuration),
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Pause {
+    ended: SimTime,
+    length: SimDuration,
+    session_timeout: SimDuration,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Decision {
+    at: SimTime,
+    term: TermStart,
+    last_pause: Option<Pause>,
+}
+
+#[derive(Clone, Debug)]
+struct Program {
+    policy: Policy,
+    last_pause: Option<Pause>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Writers {
+    programs: OrdMap<ProcessId, Program>,
+    groups: OrdMap<ResourceName, Terms>,
+    /// The writes that have not been applied, by writer and number.
+    in_flight: OrdMap<(ProcessId, u64), Decision>,
+    /// The first violation of each cause that does not end the run.
+    unavoidable: OrdMap<Cause, Violation>,
+    /// The first writer that kept running, and the time at which it was replaced.
+    running: Option<(ProcessId, SimTime)>,
+    last_stale_write: Option<SimTime>,
+}
+
+fn elapsed(from: SimTime, to: SimTime) -> SimDuration {
+    to.since(from.min(to))
+}
+
+impl Decision {
+    /// `None` if the write is within the permitted overlap.
+    fn cause(self, replaced: SimTime, was_held: bool, overlap_max: SimDuration) -> Option<Cause> {
+        if was_held {
+            return Some(Cause::Paused);
+        }
+        if self.at <= replaced {
+            return Some(Cause::Delayed);
+        }
+        let start = replaced.max(self.term.at);
+        // A careful leader stops within a session timeout of its own running time. A pause makes
+        // it late by the length of that pause, and never by more than this timeout.
+        let is_excused = |pause: Pause| {
+            let allowance = pause.length.min(pause.session_timeout).saturating_add(overlap_max);
+            elapsed(pause.ended, replaced) <= pause.session_timeout
+                && elapsed(start.max(pause.ended), self.at) <= allowance
+        };
+        let overlap = elapsed(start, self.at);
+        if self.last_pause.is_some_and(is_excused) {
+            Some(Cause::Paused)
+        } else if overlap.is_zero() {
+            // It acted at once on a reply that was late.
+            Some(Cause::Delayed)
+        } else {
+            (overlap_max < overlap).then_some(Cause::Running(overlap))
+        }
+    }
+}
+
+impl Program {
+    /// Pauses in quick succession count as one, because a program cannot catch up between them.
+    fn on_resumed(&mut self, mut pause: Pause) {
+        if let Some(last) = self.last_pause
+            && pause.ended.since(last.ended) <= pause.length + pause.session_timeout
+        {
+            pause.length += last.length;
+        }
+        self.last_pause = Some(pause);
+    }
+}
+
+fn message(cause: Cause, [store, writer, successor]: [&str; 3]) -> String {
+    let (write, leader) = match cause {
+        Cause::Paused => ("a write", "a deposed leader that was paused"),
+        Cause::Delayed => ("a delayed write", "a deposed leader"),
+        Cause::Running(_) => ("a write", "a deposed leader that kept running"),
+    };
+    let advice = match cause {
+        Cause::Paused | Cause::Delayed => TOKEN_ADVICE.to_string(),
+        Cause::Running(overlap) => format!(
+            "it went on for at least {} s; a leader must stop before its session can expire, or \
+             within hadr.external.max-overlap",
+            SimDuration::from_millis(overlap.as_millis().max(1))
+        ),
+    };
+    format!(
+        "{store} accepted {write} from {writer}, {leader}, after one from {successor}; {advice}"
+    )
+}
+
+impl Writers {
+    fn on_stale_write(
+        &mut self,
+        entry: &Stamped,
+        (writer, cause): (ProcessId, Cause),
+        takeover: Takeover,
+        findings: &mut Findings,
+    ) {
+        let store = if entry.by == writer { "a local store" } else { findings.process(entry.by) };
+        let claim =
+            message(cause, [store, findings.process(writer), findings.process(takeover.by)]);
+        let (property, events) = (PROPERTY.name, vec![takeover.event, entry.event]);
+        if !matches!(cause, Cause::Running(_)) {
+            let violation = Violation { property, at: entry.at, claim, evidence: events };
+            self.unavoidable.entry(cause).or_insert(violation);
+        } else if self.running.is_none() {
+            self.running = Some((writer, takeover.at));
+            findings.report(entry.at, property, Evidence { claim, events });
+        } else if self.running == Some((writer, takeover.at)) {
+            // The later writes of one overlap only lengthen it.
+            let is_first = |found: &&mut Violation| {
+                found.property == property && found.evidence.first() == Some(&takeover.event)
+            };
+            if let Some(violation) = findings.violations.iter_mut().find(is_first) {
+                violation.claim = claim;
+            }
+        }
+    }
+}
+
+impl Checker for Writers {
+    const OBSERVED_KINDS: &[u16] = &[kind::NOTED];
+
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let Some(event) = WriterEvent::read(decoded) else { return };
+        match event {
+            WriterEvent::Policy(policy) => {
+                self.programs.insert(entry.by, Program { policy, last_pause: None });
+            }
+            WriterEvent::Paused { length, session_timeout } => {
+                if let Some(program) = self.programs.get_mut(&entry.by) {
+                    program.on_resumed(Pause { ended: entry.at, length, session_timeout });
+                }
+            }
+            WriterEvent::Decided { number, term } => {
+                let last_pause = self.programs.get(&entry.by).and_then(|it| it.last_pause);
+                let decision = Decision { at: entry.at, term, last_pause };
+                self.in_flight.insert((entry.by, number), decision);
+            }
+            WriterEvent::Applied { writer, number, raises_token, was_held } => {
+                let Some(decision) = self.in_flight.remove(&(writer, number)) else { return };
+                let Some(&Program { policy, .. }) = self.programs.get(&writer) else { return };
+                let write = Takeover { by: writer, at: entry.at, event: entry.event };
+                let terms = self.groups.entry(policy.group).or_default();
+                let Some(takeover) = terms.on_write(write, decision.term, raises_token) else {
+                    return;
+                };
+                self.last_stale_write = Some(entry.at);
+                let cause = decision.cause(takeover.at, was_held, policy.overlap_max);
+                let is_promised = |it: &Cause| policy.has_token || matches!(it, Cause::Running(_));
+                if let Some(cause) = cause.filter(is_promised) {
+                    self.on_stale_write(entry, (writer, cause), takeover, findings);
+                }
+            }
+        }
+    }
+
+    fn awaits(&self, now: SimTime) -> Option<&'static Property> {
+        let is_recent = self.last_stale_write.is_some_and(|last| now < last + OBSERVATION);
+        (is_recent && self.running.is_none()).then_some(&PROPERTY)
+    }
+
+    fn finish(&mut self, _end: SimTime, findings: &mut Findings) {
+        findings.lesser = self.unavoidable.values().cloned().collect();
+    }
+}
