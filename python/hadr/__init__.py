@@ -9,8 +9,9 @@ import sys
 if sys.version_info < (3, 10):  # noqa: UP036
     raise ImportError("the package hadr needs Python 3.10 or later")
 
-from ._actions import leading, protected, write
+from ._actions import leading, protected, write, write_locally
 from ._cluster import About, NameNodeReply, about, fence, namenode
+from ._host import load, request, serve, store
 from ._simulator import is_simulated
 
 __all__ = [
@@ -20,7 +21,12 @@ __all__ = [
     "fence",
     "is_simulated",
     "leading",
+    "load",
     "namenode",
     "protected",
+    "request",
+    "serve",
+    "store",
     "write",
+    "write_locally",
 ]

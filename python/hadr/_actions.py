@@ -26,6 +26,14 @@ def write(token: int | None = None, *, timeout: float = 5.0) -> Outcome:
     return cast(Outcome, simulator.call("write", fields)["outcome"])
 
 
+def write_locally() -> None:
+    """Acts on this host alone, as a database commits. No partition or token can prevent it.
+
+    Outside the simulator, this raises `RuntimeError`.
+    """
+    _simulator.require("write_locally").call("write", {"local": True})
+
+
 @overload
 def protected(function: Action, /) -> Action: ...
 

@@ -1,5 +1,6 @@
 """Connects the public functions to `hadr.kazoo`, without importing it in production."""
 
+import json
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
@@ -11,6 +12,9 @@ class Simulator(NamedTuple):
     emit: Callable[[Json], None]
     # Emits the named effect and waits for its response.
     call: Callable[[str, Json], Json]
+    serve: Callable[[Callable[[Any], object]], None]
+    # Takes the peer, the message and the timeout in seconds.
+    request: Callable[[str, object, float], Any]
 
 
 current: Simulator | None = None
@@ -31,6 +35,11 @@ def timeout_ms(seconds: float) -> int:
     if seconds <= 0:
         raise ValueError("timeout must be positive")
     return max(1, round(seconds * 1000))
+
+
+def copied(value: object) -> Any:
+    """The value as the other side of the pipe sees it. Raises at the caller if it is not JSON."""
+    return json.loads(json.dumps(value, allow_nan=False))
 
 
 def role_change(effect: str, role: str) -> Json:

@@ -26,6 +26,9 @@ def fuzz(
     seed: int = 0,
     out: StrPath = "findings",
     options: Sequence[str] = (),
+    fencing_token: bool = True,
+    max_overlap: float = 0,
+    rotation: bool = False,
 ) -> None:
     """Runs `hadr fuzz`, and raises `AssertionError` with its output unless the campaign passes.
 
@@ -33,12 +36,24 @@ def fuzz(
         program: The arguments of `python -m hadr.kazoo`, such as a script and its arguments.
         out: The folder for findings.
         options: Further arguments of `hadr fuzz`.
+        fencing_token: False if the resource cannot check a token. A write after a pause or a
+            delay is then no violation.
+        max_overlap: The seconds for which a running leader may write beside its successor.
+        rotation: True if the programs are meant to lead in turns.
     """
     __tracebackhide__ = True
     arguments = [os.fspath(argument) for argument in program]
     controller = shlex.join([sys.executable, "-m", "hadr.kazoo", *arguments])
     command = [binary(), "fuzz", os.fspath(scenario), "--program", f"controller={controller}"]
     command += ["--runs", str(runs), "--seed", str(seed), "--out", os.fspath(out), *options]
+    # The defaults leave the scenario's own settings in force.
+    for is_declared, setting in [
+        (not fencing_token, "fencing-token=false"),
+        (max_overlap != 0, f"max-overlap={round(max_overlap * 1000)}ms"),
+        (rotation, "rotation=true"),
+    ]:
+        if is_declared:
+            command += ["--set", f"config.external.hadr.external.{setting}"]
     result = subprocess.run(command, capture_output=True, encoding="utf-8", check=False)
     if result.returncode != 0:
         verdict = {1: "found a violation", 3: "was inconclusive"}.get(result.returncode, "failed")

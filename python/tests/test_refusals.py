@@ -36,10 +36,8 @@ except BaseException:
         ("os.kill(0, 0)", "signal a real process"),
         ("signal.alarm(0)", "does not support `signal.alarm`"),
         ("asyncio.run(asyncio.sleep(0))", "does not support asyncio"),
-        ("import kazoo.handlers.gevent", "does not support gevent"),
         ("KazooClient(auth_data=[('digest', 'a:b')])", "does not support authentication"),
         ("KazooClient(client_id=(1, b''))", "does not support resuming a session"),
-        ("KazooClient(connection_retry={'max_tries': 3})", "limit in `connection_retry`"),
         ("started().add_auth('digest', 'a:b')", "does not support authentication"),
         ("started().create('/a', acl=READ_ACL_UNSAFE)", "does not support ACLs"),
         ("started().get_acls('/')", "does not support ACLs"),
@@ -72,3 +70,30 @@ def test_an_option_allows_real_io(launch: Launch) -> None:
         print(other.recv(4))
     """
     assert launch(source, "--allow-io").run() == ["b'real'"]
+
+
+def test_other_schedulers_are_absent(launch: Launch) -> None:
+    Path("eventlet.py").write_text("print('imported')")
+    source = """
+        import importlib.util
+        try:
+            import eventlet
+        except ImportError as error:
+            print(importlib.util.find_spec("eventlet"), error)
+        import kazoo.handlers.gevent
+    """
+    with pytest.raises(ProgramFailed, match="(?s)None .* support eventlet.* support gevent"):
+        launch(source).run()
+
+
+def test_names_a_replaced_part_of_the_connection(launch: Launch) -> None:
+    source = """
+        import kazoo.client
+        from kazoo.protocol.connection import ConnectionHandler
+        class Mine(ConnectionHandler):
+            def _read_response(self, *args): pass
+        kazoo.client.ConnectionHandler = Mine
+        kazoo.client.KazooClient()
+    """
+    with pytest.raises(ProgramFailed, match=r"Mine\._read_response, which replaces"):
+        launch(source, "--allow-io").run()

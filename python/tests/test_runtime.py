@@ -77,6 +77,41 @@ def test_modules_are_imported_once_but_keep_no_state(launch: Launch) -> None:
     assert Path("imports").read_text() == imports
 
 
+def test_common_imports_are_shared(launch: Launch) -> None:
+    Path("psutil.py").write_text("import os\nPID = os.getpid()")
+    Path("library.py").write_text("import multiprocessing.managers, psutil\nopen('ran', 'w').close()")
+    driver = launch("import library, time\ntime.sleep(1)")
+    driver.run()
+    Path("ran").unlink()
+    driver.run()
+    assert (Path("ran").exists(), driver.emitted("warning")) == (False, [])
+
+
+def test_names_an_import_that_prevents_sharing(launch: Launch) -> None:
+    Path("settings.py").write_text("import time\nSTARTED = time.time()")
+    Path("library.py").write_text("import settings")
+    driver = launch("import library, time\ntime.sleep(1)")
+    driver.run()
+    (warning,) = driver.emitted("warning")
+    assert "imports library again" in warning["text"] and "settings.py:2" in warning["text"]
+
+
+def test_thread_pools_run_on_virtual_time(launch: Launch) -> None:
+    source = """
+        import time
+        from multiprocessing.pool import ThreadPool
+        pool = ThreadPool(2)
+        print(pool.map(lambda seconds: time.sleep(seconds) or time.monotonic(), [3, 1, 1]))
+        pool.close()
+        pool.join()
+        with ThreadPool() as pool:
+            print(pool.apply(str, [7]))
+    """
+    driver = launch(source)
+    assert driver.run() == ["[3.0, 1.0, 2.0]", "7"]
+    assert driver.effects[-1] == "exit"
+
+
 def test_threads_run_on_virtual_time(launch: Launch) -> None:
     source = """
         import queue, threading, time

@@ -1,5 +1,6 @@
 """Programs under the real binary."""
 
+import re
 import shlex
 import subprocess
 import sys
@@ -11,19 +12,127 @@ import pytest
 import hadr.testing
 
 
-def run(scenario: str, source: str) -> subprocess.CompletedProcess[str]:
+DESIGN = "builtin/fuzz/external.toml"
+
+
+def run(scenario: str, source: str, *settings: str) -> subprocess.CompletedProcess[str]:
     Path("script.py").write_text(textwrap.dedent(source))
     program = f"controller={shlex.quote(sys.executable)} -m hadr.kazoo script.py"
     command = [hadr.testing.binary(), "run", scenario, "--details", "--program", program]
-    command += ["--set", "run.horizon=1m"]
+    for setting in ["run.horizon=1m", "run.jitter=0s", *settings]:
+        command += ["--set", setting]
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize("example", ["ignores_lost_session", "checks_then_acts"])
-def test_finds_and_minimizes_the_unsafe_examples(example: str) -> None:
+@pytest.mark.parametrize(
+    ("example", "causes"),
+    [("ignores_lost_session", {"running"}), ("checks_then_acts", {"paused", "delayed"})],
+)
+def test_finds_and_minimizes_the_unsafe_examples(example: str, causes: set[str]) -> None:
     with pytest.raises(AssertionError, match=r"(?s)found a violation.*log/fenced-copy.*minimized"):
         hadr.testing.fuzz("-m", f"hadr.examples.{example}")
-    assert len(list(Path("findings").glob("log-fenced-copy-*.toml"))) == 1
+    findings = [file.read_text() for file in Path("findings").glob("log-fenced-copy-*.toml")]
+    assert {re.findall("running|paused|delayed", text)[0] for text in findings} == causes
+
+
+def test_without_a_token_careful_code_passes_and_careless_code_fails() -> None:
+    hadr.testing.fuzz("-m", "hadr.examples.checks_then_acts", runs=64, fencing_token=False)
+    stack = r"threads of .*MainThread.*ignores_lost_session.py:\d+ in lead"
+    with pytest.raises(AssertionError, match=rf"(?s)kept running.*__lock__.*owned by.*{stack}"):
+        careless = "hadr.examples.ignores_lost_session"
+        hadr.testing.fuzz("-m", careless, runs=16, fencing_token=False, max_overlap=20)
+
+
+def test_turns_need_a_declared_rotation() -> None:
+    source = """
+        import time
+        from kazoo.client import KazooClient
+        import hadr
+        zk = KazooClient()
+        zk.start()
+        while True:
+            with (lock := zk.Lock("/job")), hadr.leading():
+                hadr.write(zk.exists(f"/job/{lock.node}").czxid)
+                time.sleep(3)
+    """
+    long = ["run.horizon=8m", "run.stability=6m"]
+    long.append("fault=[{kind='stop',target='zk1',at='0s',for='1s'}]")
+    output = run(DESIGN, source, *long).stdout
+    assert "role/calm" in output and "hadr.external.rotation" in output
+    assert run(DESIGN, source, *long, "config.external.hadr.external.rotation=true").returncode == 0
+
+
+def test_a_busy_loop_shows_its_stack_and_log() -> None:
+    source = """
+        import time
+        def spin():
+            while True:
+                print("trying again")
+                time.sleep(0.001)
+        spin()
+    """
+    errors = run(DESIGN, source).stderr
+    assert re.search(r"(?s)busy loop.*trying again.*script.py:6 in spin", errors), errors
+
+
+def test_peers_answer_and_values_survive_a_restart() -> None:
+    source = """
+        import time
+        import hadr
+        me = hadr.about()
+        hadr.store("starts", hadr.load("starts", 0) + 1)
+        hadr.serve(lambda message: time.sleep(message) or [me.name, hadr.load("starts")])
+        if me.name == "ctl1":
+            # The third request is made while ctl2 is down.
+            for wait, delay in [(10, 0), (1, 2), (5, 0), (7, 0)]:
+                time.sleep(wait)
+                try:
+                    print(hadr.request("ctl2", delay, timeout=1))
+                except OSError as error:
+                    print(type(error).__name__)
+        time.sleep(3600)
+    """
+    output = run(DESIGN, source, "fault=[{kind='kill',target='ctl2',at='1s',for='5s'}]").stdout
+    expected = ["['ctl2', 1]", "TimeoutError", "ConnectionError", "['ctl2', 2]"]
+    assert re.findall("ctl1 +log: (.*)", output) == expected
+
+
+STATES = """
+    import time
+    from kazoo.client import KazooClient
+    time.sleep(5)
+    zk = KazooClient(timeout=30, {options})
+    {prepare}
+    zk.start()
+    zk.add_listener(print)
+    time.sleep(3600)
+"""
+
+
+def seconds_until(state: str, source: str, fault: str) -> float | None:
+    output = run(DESIGN, source, f"fault=[{{{fault},at='0s',for='30s'}}]").stdout
+    found = re.search(rf"\+([\d.]+) s +ctl1 +log: {state}", output)
+    return float(found[1]) if found else None
+
+
+def test_a_wrapped_connect_shortens_the_read_timeout() -> None:
+    wrap = "real = zk._connection._connect; zk._connection._connect = lambda *a: (4000, real(*a)[1])"
+    usual, wrapped = (
+        seconds_until(
+            "SUSPENDED", STATES.format(options="", prepare=code), "kind='isolate',target='ctl1'"
+        )
+        for code in ["", wrap]
+    )
+    assert usual and wrapped and wrapped <= 4 < 10 <= usual
+
+
+def test_a_client_with_a_retry_limit_gives_up() -> None:
+    outage = "kind='kill',target='zookeeper',pick='all'"
+    limited, unlimited = (
+        seconds_until("LOST", STATES.format(options=options, prepare=""), outage)
+        for options in ["connection_retry={'max_tries': 2}", ""]
+    )
+    assert limited and limited < 30 and unlimited is None
 
 
 def test_passes_the_fenced_example() -> None:
@@ -65,7 +174,7 @@ def test_listeners_and_watchers_run_in_order() -> None:
         print(*calls, sep="")
         time.sleep(3600)
     """
-    assert "log: 7654321076543210" in run("builtin/fuzz/external.toml", source).stdout
+    assert "log: 7654321076543210" in run(DESIGN, source).stdout
 
 
 def test_refuses_to_compute_with_node_times() -> None:
@@ -76,7 +185,7 @@ def test_refuses_to_compute_with_node_times() -> None:
         zk.start()
         print(time.time() - zk.exists("/").last_modified)
     """
-    result = run("builtin/fuzz/external.toml", source)
+    result = run(DESIGN, source)
     assert result.returncode == 2
     assert "does not support a node's `ctime` and `mtime`" in result.stderr
 

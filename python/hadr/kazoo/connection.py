@@ -11,6 +11,7 @@ from collections import deque
 from typing import Any, NoReturn
 
 import kazoo.client
+import kazoo.protocol.connection
 from kazoo.protocol.serialization import CloseInstance, Transaction
 from kazoo.protocol.states import Callback, EventType, KeeperState, WatchedEvent
 
@@ -29,6 +30,22 @@ _EVENT_TYPES = {
 }
 _LAST_ZXID = wire.Unknown("`last_zxid`; use the `czxid` or `mzxid` of a node")
 
+_REAL_MEMBERS = set(vars(kazoo.protocol.connection.ConnectionHandler))
+
+
+class _Socket:
+    """Patroni closes kazoo's socket to make it reconnect."""
+
+    def __init__(self, session: Session | None) -> None:
+        self._session = session
+
+    def close(self) -> None:
+        if self._session is not None:
+            self._session.disconnect()
+
+    def __getattr__(self, name: str) -> NoReturn:
+        unsupported("`command`, `server_version` and kazoo's socket", wire.SKIP_ADVICE)
+
 
 class Connection:
     def __init__(
@@ -38,11 +55,19 @@ class Connection:
             unsupported("authentication", wire.SKIP_ADVICE)
         if client._session_id is not None:
             unsupported("resuming a session with `client_id`")
-        if (retry_sleeper.max_tries or -1) > 0 or retry_sleeper.deadline is not None:
-            unsupported("a limit in `connection_retry`", "use max_tries=-1 and no deadline")
-        self._client = client
-        self._logger = logger
-        self._retry_delay = retry_sleeper.delay
+        # The simulator would never call such a method, so the program would not run as written.
+        for name in sorted(_REAL_MEMBERS - set(vars(Connection))):
+            if hasattr(type(self), name):
+                unsupported(
+                    f"{type(self).__name__}.{name}, which replaces a part of kazoo's connection",
+                    "use kazoo's own ConnectionHandler if hadr.is_simulated()",
+                )
+        self.client = client
+        self.logger = logger
+        self.retry_sleeper = retry_sleeper
+        # The rounds of attempts on all servers that have failed, and when the first did.
+        self._failed_rounds = 0
+        self._failing_since = 0.0
         self._thread: Any = None
         self._is_running = False
         self._idle: Waiter | None = None
@@ -53,14 +78,39 @@ class Connection:
         self._write_sock: Connection | None = None
 
     @property
-    def _socket(self) -> NoReturn:
-        unsupported("`command` and `server_version`", wire.SKIP_ADVICE)
+    def _socket(self) -> _Socket:
+        return _Socket(self._session)
+
+    def _connect(self, host: str, hostip: str, port: int) -> tuple[float, float]:
+        """Returns kazoo's read and connect timeouts, in ms. Programs wrap it to change them."""
+        timeout_ms = self.client._session_timeout
+        return timeout_ms * 2 / 3, timeout_ms / len(self.client.hosts)
+
+    def _read_timeout_ms(self) -> int | None:
+        """None for the default, which depends on the timeout that the server grants."""
+        host, port = self.client.hosts[0]
+        chosen, _ = self._connect(host, host, port)
+        default, _ = Connection._connect(self, host, host, port)
+        return None if chosen == default else round(chosen)
+
+    def _has_retry_limit(self) -> bool:
+        return (self.retry_sleeper.max_tries or -1) > 0 or self.retry_sleeper.deadline is not None
+
+    def _has_given_up(self) -> bool:
+        """Follows `KazooRetry`, for which one try is an attempt on each server."""
+        retry = self.retry_sleeper
+        if self._failed_rounds == 0:
+            return False
+        is_late = (
+            retry.deadline is not None and retry.deadline <= time.monotonic() - self._failing_since
+        )
+        return bool(is_late or self._failed_rounds == retry.max_tries)
 
     def start(self) -> None:
         if self._thread is not None:
             raise RuntimeError("Unable to start, connection routine already active.")
         self._write_sock, self._is_running = self, True
-        self._thread = self._client.handler.spawn(self._run)
+        self._thread = self.client.handler.spawn(self._run)
 
     def stop(self, timeout: float | None = None) -> bool:
         if self._thread is not None:
@@ -74,7 +124,7 @@ class Connection:
         self._write_sock = None
 
     def send(self, wake_up_byte: bytes) -> None:
-        request, _ = self._client._queue[-1]
+        request, _ = self.client._queue[-1]
         if request is not CloseInstance:
             # On the caller's thread, an unsupported request is reported with the caller's line.
             wire.encode(request)
@@ -85,37 +135,51 @@ class Connection:
             self._idle.wake()
 
     def _run(self) -> None:
-        client = self._client
+        client = self.client
+        self._failed_rounds = 0
         while not client._stopped.is_set():
             self._set_state(KeeperState.CONNECTING)
             self._run_session()
+            if self._has_given_up():
+                self.logger.warning(
+                    "Failed connecting to Zookeeper within the connection retry policy."
+                )
+                break
             # kazoo tries its next host at once, but sleeps after the last one. Meanwhile, requests
             # fail instead of waiting.
             if not client._stopped.is_set() and process.entropy.randrange(len(client.hosts)) == 0:
-                time.sleep(self._retry_delay)
+                time.sleep(self.retry_sleeper.delay)
         self._is_running = False
         self._set_state(KeeperState.CLOSED)
 
     def _run_session(self) -> None:
-        """Returns when the session has expired or the client has stopped."""
-        client = self._client
+        """Returns when the session has expired, or the client has stopped or given up."""
+        client = self.client
         inbox = self._inbox = deque()
 
         def deliver(message: Json) -> None:
             inbox.append(message)
             self._wake()
 
-        session = self._session = Session(client._session_timeout, deliver)
+        session = self._session = Session(
+            deliver,
+            timeout_ms=client._session_timeout,
+            read_timeout_ms=self._read_timeout_ms(),
+            report_unreachable=self._has_retry_limit(),
+        )
         while client._state != KeeperState.EXPIRED_SESSION:
             is_connected = client._state == KeeperState.CONNECTED
             if self._inbox:
                 message = self._inbox.popleft()
                 if message.get("state") == "closed":
                     break
-                self._on_message(message, session)
+                self._on_message(message)
+                if self._has_given_up():
+                    session.abandon()
+                    break
             elif client._stopped.is_set() and not is_connected:
                 break
-            elif is_connected and client._queue and not self._awaits_stat():
+            elif is_connected and client._queue:
                 self._send_next(session)
             else:
                 self._idle = Waiter()
@@ -123,18 +187,13 @@ class Connection:
         session.close()
         self._session = None
 
-    def _awaits_stat(self) -> bool:
-        """`Create2` takes two calls, and no later request may overtake the second."""
-        pending = self._client._pending
-        return bool(pending) and wire.kind(pending[-1][0]) == "Create2"
-
     def _send_next(self, session: Session) -> None:
-        request, result = self._client._queue.popleft()
+        request, result = self.client._queue.popleft()
         if request is CloseInstance:
             session.close()
         else:
             entry = (request, result, None)
-            self._client._pending.append(entry)
+            self.client._pending.append(entry)
             self._send(session, wire.encode(request), {"entry": entry})
 
     def _send(self, session: Session, request: Json | str, context: Json) -> None:
@@ -146,27 +205,32 @@ class Connection:
 
         session.send(request, on_reply)
 
-    def _on_message(self, message: Json, session: Session) -> None:
+    def _on_message(self, message: Json) -> None:
         if message["input"] == "zk-reply":
-            self._on_reply(message, session)
+            self._on_reply(message)
+        elif message["input"] == "zk-unreachable":
+            if self._failed_rounds == 0:
+                self._failing_since = time.monotonic()
+            self._failed_rounds += 1
         elif message["input"] == "zk-watch":
             self._on_watch(message["path"], message["event"])
         elif message["state"] == "connected":
-            self._client._session_id = wire.session_id(message["session"])
-            self._client.last_zxid = _LAST_ZXID
+            self.client._session_id = wire.session_id(message["session"])
+            self.client.last_zxid = _LAST_ZXID
             self._timeout_ms = message["timeout_ms"]
+            self._failed_rounds = 0
             self._set_state(KeeperState.CONNECTED)
         elif message["state"] == "disconnected":
-            self._logger.warning("Connection dropped")
+            self.logger.warning("Connection dropped")
             self._set_state(KeeperState.CONNECTING)
         else:
-            self._logger.warning("Session has expired")
+            self.logger.warning("Session has expired")
             self._set_state(KeeperState.EXPIRED_SESSION)
 
     def _set_state(self, state: str) -> None:
         """Runs the listeners, which may wait."""
         timeout = scheduler.call_later(self._timeout_ms / 1000, self._on_blocked_listener)
-        self._client._session_callback(state)
+        self.client._session_callback(state)
         timeout.cancel()
 
     def _on_blocked_listener(self) -> None:
@@ -177,18 +241,12 @@ class Connection:
             states = ["disconnected", "expired"]
             self._inbox = deque({"input": "zk-state", "state": state} for state in states)
 
-    def _on_reply(self, reply: Json, session: Session) -> None:
-        client, entry = self._client, reply["entry"]
+    def _on_reply(self, reply: Json) -> None:
+        client, entry = self.client, reply["entry"]
         request, result, _ = entry
         # A change of state fails all pending requests. One always follows these two errors.
         is_lost = reply.get("error") in ("connection-loss", "session-expired")
         if is_lost or not client._pending or client._pending[0] is not entry:
-            return
-        if wire.kind(request) == "Create2" and "path" in reply and "stat" not in reply:
-            if "error" in reply:
-                unsupported("`include_data` for a node that another client deletes at once")
-            context = {"entry": entry, "path": reply["path"]}
-            self._send(session, {"exists": {"path": reply["path"]}}, context)
             return
 
         client._pending.popleft()
@@ -205,7 +263,7 @@ class Connection:
             watchers[request.path].add(watcher)
 
     def _on_watch(self, path: str, event: str) -> None:
-        client = self._client
+        client = self.client
         watchers: list[Any] = []
         if event != "children-changed":
             watchers += client._data_watchers.pop(path, [])
@@ -220,3 +278,5 @@ class Connection:
 def install() -> None:
     # The client keeps listeners and watchers in sets, which order functions by their addresses.
     replace(kazoo.client, ConnectionHandler=Connection, set=OrderedSet)
+    # A subclass that the program defines must not open a real socket either.
+    replace(kazoo.protocol.connection, ConnectionHandler=Connection)

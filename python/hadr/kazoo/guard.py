@@ -8,7 +8,7 @@ import select
 import socket
 import sys
 import traceback
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from .patching import replace, replace_builtins
 from .process import process, refuse, unsupported
@@ -57,7 +57,10 @@ def _audit(event: str, arguments: tuple[object, ...]) -> None:
         if not _allow_io:
             _refuse_io(_REAL_IO[event], event)
     elif event == "import" and arguments[0] in _OTHER_SCHEDULERS:
-        unsupported(str(arguments[0]), "use threads and kazoo's default handler")
+        # Many libraries only test whether these are installed, and use threads otherwise.
+        name = str(arguments[0])
+        advice = "use threads and kazoo's default handler"
+        raise ModuleNotFoundError(f"the simulator does not support {name}; {advice}", name=name)
 
 
 class Suspended:
@@ -76,6 +79,9 @@ def install(*, allow_io: bool) -> None:
     global _allow_io
     _allow_io = allow_io
     sys.addaudithook(_audit)
+    # `importlib` has no audit event. This makes it report the packages as absent too.
+    modules: dict[str, Any] = sys.modules
+    modules.update(dict.fromkeys(_OTHER_SCHEDULERS))
     if not allow_io:
         # Otherwise urllib3 opens a socket when it is imported, to test for IPv6.
         replace(socket, has_ipv6=False)

@@ -14,6 +14,10 @@ from .process import process
 # Above Linux's PID_MAX_LIMIT, so that a simulated ID never names a real process.
 _PID_MIN = 2**22 + 1
 
+# Pools choose their size from it, so it must be the same on every machine.
+_CPUS = 4
+
+_real_gethostbyname = socket.gethostbyname
 _real_getfqdn = socket.getfqdn
 _real_seed = random.Random.seed
 _real_uname = os.uname()
@@ -25,6 +29,14 @@ def _hostname() -> str:
 
 def _getfqdn(name: str = "") -> str:
     return _hostname() if name in ("", _hostname()) else _real_getfqdn(name)
+
+
+def _gethostbyname(name: str) -> str:
+    """The simulated hosts have addresses that are reserved for documentation (RFC 5737)."""
+    if name == "localhost":
+        return "127.0.0.1"
+    hosts = sorted([_hostname(), *process.about.get("peers", [])])
+    return f"192.0.2.{hosts.index(name) + 1}" if name in hosts else _real_gethostbyname(name)
 
 
 def _urandom(size: int) -> bytes:
@@ -42,10 +54,12 @@ def install() -> None:
         urandom=_urandom,
         getrandom=lambda size, flags=0: _urandom(size),
         getpid=lambda: _PID_MIN + process.about["seed"] % 2**30,
+        cpu_count=lambda: _CPUS,
+        process_cpu_count=lambda: _CPUS,
         getppid=lambda: 1,
         uname=lambda: os.uname_result((_real_uname[0], _hostname(), *_real_uname[2:])),
     )
-    replace_builtins(socket, gethostname=_hostname, getfqdn=_getfqdn)
+    replace_builtins(socket, gethostname=_hostname, getfqdn=_getfqdn, gethostbyname=_gethostbyname)
     replace(platform, node=_hostname)
     replace(random.Random, seed=_seed)
     replace(random, _urandom=os.urandom, seed=vars(random)["_inst"].seed)

@@ -5,14 +5,28 @@ shared: all controllers would get the same value. A trial import in a child proc
 """
 
 import importlib
+import json
 import os
 import random
 import sys
+import traceback
+from collections import Counter
 from contextlib import suppress
+from types import FrameType
 from typing import NoReturn
 
 from . import guard
 from .process import process, real_exit
+from .stacks import location
+
+# Like `multiprocessing`, these read the process ID or the time only for defaults and statistics.
+_HARMLESS = {"dateutil", "psutil", *sys.stdlib_module_names}
+# Importing more modules takes about as long as a whole run.
+_LATE_MODULES_MAX = 50
+
+# The first import that each line prevents from being shared.
+_obstacles: dict[str, str] = {}
+_shared: set[str] = set()
 
 
 def _is_importing(name: str) -> bool:
@@ -20,23 +34,34 @@ def _is_importing(name: str) -> bool:
     return bool(getattr(spec, "_initializing", False))
 
 
+def _innermost_import() -> FrameType | None:
+    frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
+    return next((frame for frame in frames if frame.f_code.co_name == "<module>"), None)
+
+
 def _import_on_trial(name: str, report: int) -> NoReturn:
-    """Exits with 0 if the module can be shared. Otherwise lists the packages that it had loaded."""
+    """Exits with 0 if the module can be shared. Otherwise reports why, and what it had loaded."""
     known, random_state = set(sys.modules), random.getstate()
 
-    def give_up() -> NoReturn:
+    def give_up(obstacle: str | None) -> NoReturn:
         new = [module for module in list(sys.modules) if module not in known and "." not in module]
         with open(report, "w", encoding="utf-8") as file:
-            file.write(" ".join(module for module in new if not _is_importing(module)))
+            json.dump([obstacle, [module for module in new if not _is_importing(module)]], file)
         real_exit(1)
 
-    process.on_use = give_up
+    def on_use() -> None:
+        frame = _innermost_import()
+        if frame is None or frame.f_globals["__name__"].partition(".")[0] not in _HARMLESS:
+            give_up(name if frame is None else location(frame))
+
+    process.on_use = on_use
     # The incarnation repeats a failed import, and reports it with the script's traceback.
     with suppress(BaseException):
         importlib.import_module(name)
-        if random.getstate() == random_state:
-            real_exit(0)
-    give_up()
+        if random.getstate() != random_state:
+            give_up(name)
+        real_exit(0)
+    give_up(None)
 
 
 def _try_import(name: str) -> list[str]:
@@ -51,8 +76,10 @@ def _try_import(name: str) -> list[str]:
             _import_on_trial(name, writer)
         os.close(writer)
         with open(reader, encoding="utf-8") as file:
-            needed = file.read().split()
+            obstacle, needed = json.loads(file.read() or "[null, []]")
         if os.waitpid(child, 0)[1] != 0:
+            if obstacle is not None:
+                _obstacles.setdefault(obstacle, name)
             return [module for module in needed if module != name]
     with suppress(ImportError):
         importlib.import_module(name)
@@ -66,3 +93,21 @@ def preload(names: list[str]) -> None:
             # The outermost import ends last, and brings most of the others with it.
             for dependency in reversed(_try_import(name)):
                 _try_import(dependency)
+    _shared.update(sys.modules)
+
+
+def warnings() -> list[str]:
+    """Names the imports that every start repeats. Call it once the program has begun to wait."""
+    found = [
+        f"every start imports {name} again, which is slow, because {obstacle} uses the time, the "
+        "process's identity, a random number, a thread or its output during the import"
+        for obstacle, name in _obstacles.items()
+    ]
+    late = [name.partition(".")[0] for name in sys.modules if name not in _shared]
+    if not found and len(late) > _LATE_MODULES_MAX:
+        packages = ", ".join(name for name, _ in Counter(late).most_common(3))
+        found.append(
+            f"every start imports {len(late)} modules again, which is slow, most of them from "
+            f"{packages}; import them before the script's first other statement"
+        )
+    return found

@@ -23,7 +23,8 @@ class Process:
     def __init__(self) -> None:
         self._about: Json = {"name": "localhost", "seed": 0}
         self._now_ms = 0
-        self._wall_ms = 0
+        # The calendar of every run starts here. Shared modules may read it when they are imported.
+        self._wall_ms = 1_000_000_000_000
         self._entropy = random.Random(0)
         self._effects: list[Json | str] = []
         self.recent_log: deque[str] = deque(maxlen=10)
@@ -33,7 +34,7 @@ class Process:
     def start(self, about: Json) -> None:
         self._about = about
         self._entropy.seed(about["seed"] + 1)
-        self._effects = ["reusable"]
+        self._effects = ["reusable", "inspectable"]
         self.recent_log.clear()
 
     def set_clocks(self, message: Json) -> None:

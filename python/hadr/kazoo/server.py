@@ -12,8 +12,19 @@ import sys
 from typing import NoReturn
 
 from .. import _simulator
-from . import clock, exits, guard, identity, output, sessions, threads
-from .preload import preload
+from . import (
+    clock,
+    exits,
+    guard,
+    identity,
+    output,
+    peers,
+    pools,
+    preload,
+    sessions,
+    stacks,
+    threads,
+)
 from .process import Json, process, real_exit
 from .scheduler import call, scheduler
 from .script import Script
@@ -52,8 +63,10 @@ def _dispatch(message: Json, script: Script) -> None:
             threads.start_main(script.run)
         case "timer":
             scheduler.on_timer()
-        case "zk-state" | "zk-watch":
+        case "zk-state" | "zk-watch" | "zk-unreachable":
             sessions.on_input(message)
+        case kind if kind in peers.INPUTS:
+            peers.on_input(message)
         case _:
             scheduler.on_reply(message)
     scheduler.run_until_idle()
@@ -64,8 +77,14 @@ def _run_incarnation(pipe: _Pipe, script: Script) -> NoReturn:
     while (message := pipe.read()) is not None:
         if message["input"] == "reset":
             real_exit(_RESET_STATUS)
+        if message["input"] == "inspect":
+            pipe.write([{"log": {"text": line}} for line in stacks.lines()])
+            continue
         if not scheduler.has_exited:
             _dispatch(message, script)
+        if message["input"] == "started" and not scheduler.has_exited:
+            for warning in preload.warnings():
+                process.emit({"warning": {"text": warning}})
         pipe.write(process.take_effects())
     real_exit(0)
 
@@ -74,6 +93,7 @@ def _install(*, allow_io: bool, restart_on_error: bool) -> None:
     clock.install()
     threads.install()
     identity.install()
+    pools.install()
     output.install()
     exits.install(restart_on_error=restart_on_error)
     # kazoo stores `time.sleep` and `queue.Queue` when it is imported.
@@ -81,14 +101,16 @@ def _install(*, allow_io: bool, restart_on_error: bool) -> None:
 
     connection.install()
     guard.install(allow_io=allow_io)
-    _simulator.current = _simulator.Simulator(lambda: process.about, process.emit, call)
+    _simulator.current = _simulator.Simulator(
+        lambda: process.about, process.emit, call, peers.serve, peers.request
+    )
 
 
 def serve(script: Script, *, allow_io: bool, restart_on_error: bool) -> NoReturn:
     pipe, errors = _Pipe(), sys.stderr
     try:
         _install(allow_io=allow_io, restart_on_error=restart_on_error)
-        preload(script.imports)
+        preload.preload(script.imports)
         # hadr signals the process group, and the child must have time to print its stack.
         signal.signal(signal.SIGQUIT, signal.SIG_IGN)
         # A collection in a child would copy every page that holds an older object.

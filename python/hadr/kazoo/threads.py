@@ -12,6 +12,7 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping
+from types import FrameType
 from typing import Any
 
 from greenlet import getcurrent
@@ -170,6 +171,11 @@ def current_thread() -> Thread | threading.Thread:
     """Outside the program's threads, as in the interpreter's fork handlers, the real thread."""
     thread = _running.get(getcurrent())
     return _real_current_thread() if thread is None else thread
+
+
+def suspended_threads() -> list[tuple[str, FrameType]]:
+    """The name and the innermost frame of each."""
+    return [(thread.name, task.gr_frame) for task, thread in _running.items() if task.gr_frame]
 
 
 def _get_ident() -> int | None:

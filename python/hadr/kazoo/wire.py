@@ -68,9 +68,9 @@ def session_id(text: str) -> int:
     return int.from_bytes(int(text, 16).to_bytes(8, "big"), "big", signed=True)
 
 
-def _data(data: bytes | None) -> str:
+def _data(data: bytes | None) -> str | None:
     if data is None:
-        unsupported("None as a node's value", 'use b""')
+        return None
     if len(data) > _DATA_BYTES_MAX:
         unsupported("values of 1 MiB or more, which ZooKeeper refuses by default")
     return base64.b64encode(data).decode()
@@ -89,7 +89,8 @@ def encode(request: Any) -> Json | str:
             if request.path.endswith("/") and request.flags & 2:
                 unsupported("sequential nodes without a name", "add a prefix after the last /")
             mode = {"ephemeral": bool(request.flags & 1), "sequential": bool(request.flags & 2)}
-            return {"create": {"path": request.path, "data": _data(request.data), **mode}}
+            contents = {"data": _data(request.data), "stat": kind(request) == "Create2"}
+            return {"create": {"path": request.path, **contents, **mode}}
         case "Delete":
             return {"delete": _versioned(request)}
         case "CheckVersion":
@@ -155,17 +156,14 @@ def decode(request: Any, reply: Json) -> Any:
         case "Create":
             return reply["path"]
         case "Create2":
-            # The stat was read after the creation, so undo any change since then.
-            zxid = reply["stat"]["czxid"]
-            new = {"mzxid": zxid, "pzxid": zxid, "version": 0, "cversion": 0, "num_children": 0}
-            return reply["path"], _stat(reply["stat"] | new, len(request.data))
+            return reply["path"], _stat(reply["stat"], len(request.data or b""))
         case "SetData":
-            return _stat(reply["stat"], len(request.data))
+            return _stat(reply["stat"], len(request.data or b""))
         case "Exists":
             return _stat(reply["stat"])
         case "GetData":
-            data = base64.b64decode(reply["data"])
-            return data, _stat(reply["stat"], len(data))
+            data = None if reply["data"] is None else base64.b64decode(reply["data"])
+            return data, _stat(reply["stat"], len(data or b""))
         case "GetChildren":
             return _in_server_order(reply["children"])
         case "GetChildren2":
