@@ -234,6 +234,21 @@
                   <artifactId>curator-client</artifactId>
                   <version>5.6.0</version>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-recipes</artifactId>
+                  <version>5.8.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-framework</artifactId>
+                  <version>5.8.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-client</artifactId>
+                  <version>5.8.0</version>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>

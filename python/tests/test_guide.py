@@ -32,5 +32,6 @@ def test_commands_work() -> None:
     (symptom,) = blocks("text")
     assert (fuzz.returncode, replay.returncode) == (1, 1), fuzz.stderr + replay.stderr
     assert re.search(re.sub(r"ctl\d", r"ctl\\d", symptom.strip()), fuzz.stdout)
+    assert re.search(r"at controller.py:\d+ in lead", fuzz.stdout), fuzz.stdout
     assert "is violated; digests match" in replay.stdout
     assert test.returncode == 0, test.stdout

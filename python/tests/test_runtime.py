@@ -79,7 +79,9 @@ def test_modules_are_imported_once_but_keep_no_state(launch: Launch) -> None:
 
 def test_common_imports_are_shared(launch: Launch) -> None:
     Path("psutil.py").write_text("import os\nPID = os.getpid()")
-    Path("library.py").write_text("import multiprocessing.managers, psutil\nopen('ran', 'w').close()")
+    Path("library.py").write_text(
+        "import multiprocessing.managers, psutil\nopen('ran', 'w').close()"
+    )
     driver = launch("import library, time\ntime.sleep(1)")
     driver.run()
     Path("ran").unlink()

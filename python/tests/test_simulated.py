@@ -11,7 +11,6 @@ import pytest
 
 import hadr.testing
 
-
 DESIGN = "builtin/fuzz/external.toml"
 
 
@@ -116,14 +115,16 @@ def seconds_until(state: str, source: str, fault: str) -> float | None:
 
 
 def test_a_wrapped_connect_shortens_the_read_timeout() -> None:
-    wrap = "real = zk._connection._connect; zk._connection._connect = lambda *a: (4000, real(*a)[1])"
+    wrap = (
+        "real = zk._connection._connect; zk._connection._connect = lambda *a: (4000, real(*a)[1])"
+    )
     usual, wrapped = (
         seconds_until(
             "SUSPENDED", STATES.format(options="", prepare=code), "kind='isolate',target='ctl1'"
         )
         for code in ["", wrap]
     )
-    assert usual and wrapped and wrapped <= 4 < 10 <= usual
+    assert usual and wrapped and wrapped <= 4 and usual >= 10
 
 
 def test_a_client_with_a_retry_limit_gives_up() -> None:

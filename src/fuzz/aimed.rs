@@ -36,6 +36,9 @@ impl FuzzTarget {
         let (role, config) = (&program.role, scenario.settings.config_of(program));
         let has_zookeeper = processes.iter().any(|it| it.role == "zookeeper");
         let restart = format!("{{kind='kill',target='{role}',pick='all',at='0s',for='1s'}},");
+        // The old sessions expire meanwhile, so that one of the first requests wins the election.
+        let cold_start =
+            format!("{{kind='power-loss',target='{role}',pick='all',at='0s',for='{DELAY_S}s'}},");
         let outage_ms = OUTAGE.saturating_add(config.get(MAX_OVERLAP)).as_millis();
         let at_actor = |kind: &str, trigger: &str| {
             format!("{{kind={kind},target='actor',on={{{trigger},{WINDOW}}},for='{outage_ms}ms'}}")
@@ -57,23 +60,24 @@ impl FuzzTarget {
             schedules
                 .extend(partition.map(|it| format!("{prelude}{},{late}", at_actor(it, &trigger))));
         }
+        // Every session expires, and ZooKeeper then deletes the empty containers.
+        schedules.extend(has_zookeeper.then(|| {
+            format!("{{kind={PARTITION},target='{role}',pick='all',at='1s',for='{outage_ms}ms'}}")
+        }));
         for (request, count) in REQUESTS {
             let message = format!("ZkClient.{request}");
             if !messages.contains(&message) {
                 continue;
             }
             for part in ["reply", "request"] {
-                let lost = |which: &str| {
+                let lost = |nth: u32| {
                     format!(
                         "{{kind='message-lost',target='{role}',pick='all',message='{message}',\
-                         part='{part}',at='0s',{which}}}"
+                         part='{part}',nth={nth},at='0s',target_timeout='3m'}}"
                     )
                 };
-                // A program that polls wins with a later request, when the old session has expired.
-                let all = format!("for='{DELAY_S}s'");
-                let choices = [all].into_iter().chain((1..=count).map(|nth| format!("nth={nth}")));
-                schedules.extend(choices.map(|which| format!("{restart}{}", lost(&which))));
-                schedules.push(lost("nth=1"));
+                schedules.extend((1..=count).map(|nth| format!("{cold_start}{}", lost(nth))));
+                schedules.push(lost(1));
             }
         }
         for nth in (1..=INTERRUPTED_REQUESTS).filter(|_| has_zookeeper) {

@@ -33,10 +33,11 @@ pub(crate) struct Change {
 
 impl Contents {
     fn with(mut self, change: &Change) -> Contents {
-        match &change.value {
-            Value::Null => self.0.remove(&change.key),
-            value => self.0.insert(change.key.clone(), value.clone()),
-        };
+        if change.value.is_null() {
+            self.0.remove(&change.key);
+        } else {
+            self.0.insert(change.key.clone(), change.value.clone());
+        }
         self
     }
 }

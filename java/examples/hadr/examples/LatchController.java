@@ -11,6 +11,7 @@ import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
  *
  * <p>With the argument {@code container}, the latch's parent is a container node, as by default.
  * ZooKeeper deletes it when all sessions have expired, and the tokens then start again from 0.
+ * Before Curator 5.8.0, no latch contends again after that (CURATOR-724).
  */
 public final class LatchController {
   private LatchController() {}

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,6 +59,28 @@ public final class Fuzz {
   /** Treats the methods of this name as {@link Protected}. Parameters are numbered from 0. */
   public Fuzz protect(Class<?> owner, String method, int tokenParameter) {
     return protect(owner, method + ":" + tokenParameter);
+  }
+
+  /**
+   * Declares that the resource cannot check a fencing token. A deposed leader's write after a pause
+   * or a delay is then no violation, but one from a leader that keeps running still is.
+   */
+  public Fuzz withoutFencingToken() {
+    return declare("fencing-token=false");
+  }
+
+  /** Lets a running leader write for this long after its successor's first write. */
+  public Fuzz maxOverlap(Duration overlap) {
+    return declare("max-overlap=" + overlap.toMillis() + "ms");
+  }
+
+  /** Declares that the programs are meant to lead in turns. */
+  public Fuzz withRotation() {
+    return declare("rotation=true");
+  }
+
+  private Fuzz declare(String setting) {
+    return options("--set", "config.external.hadr.external." + setting);
   }
 
   /** Adds options of {@link Simulate}, such as {@code --restart-on-error}. */

@@ -14,6 +14,8 @@ final class Commands {
   static final String ZOOKEEPER_3_8 = withReleases("zookeeper-3.8.4", "zookeeper-jute-3.8.4");
   static final String CURATOR_5_6 =
       withReleases("curator-recipes-5.6.0", "curator-framework-5.6.0", "curator-client-5.6.0");
+  static final String CURATOR_5_8 =
+      withReleases("curator-recipes-5.8.0", "curator-framework-5.8.0", "curator-client-5.8.0");
 
   record Result(int status, String output) {}
 

@@ -54,23 +54,30 @@ class ExamplesTest {
 
   @Test
   @Tag("long")
-  void latchInAContainerStopsAfterALongPartition() throws Exception {
-    String scenario = "../testbed/curator/faults/cut-all-90s.toml";
-    var result = run(scenario, LatchController.class.getName(), "container");
-    assertEquals(1, result.status(), result.output());
-    assertContains(result.output(), "role/led-again");
+  void latchInAContainerStopsUntilCurator58() {
+    // Sequence numbers start again in a new container, so they are no tokens here.
+    var fuzz = Fuzz.program(LatchController.class, "container").withoutFencingToken();
+    String output = fuzz.assertFindsViolation();
+    assertContains(output, "violated: service/returns-after-heal");
+    assertContains(output, "znodes at the violation: none");
+    assertContains(output, "LeaderLatch.await");
+    fuzz.classPath(Commands.CURATOR_5_8).runs(512).assertPasses();
   }
 
   @Test
   @Tag("long")
-  void selectorWithoutATokenWritesAfterItsSuccessor() {
+  void selectorWithoutATokenFailsOnlyForWhatItCannotAvoid() {
     String output = Fuzz.program(SelectorController.class).assertFindsViolation();
-    assertContains(output, "violated: log/fenced-copy");
+    assertContains(output, "a deposed leader that was paused");
+    assertContains(output, "accepted a delayed write");
+    Fuzz.program(SelectorController.class).withoutFencingToken().runs(256).assertPasses();
   }
 
   @Test
   @Tag("long")
   void mutexWithATokenPasses() {
-    Fuzz.program(MutexController.class).runs(128).assertPasses();
+    // Curator's `acquire` can throw NullPointerException (docs/validation/curator.md).
+    var fuzz = Fuzz.program(MutexController.class).simulatorOptions("--restart-on-error");
+    fuzz.runs(128).assertPasses();
   }
 }

@@ -43,6 +43,7 @@ class GuideTest {
     String symptom = blocks(guide, "text").getFirst().strip().replaceAll("ctl\\d", "ctl.");
     String failedTest = results.get(1).output();
     assertTrue(Pattern.compile(symptom).matcher(failedTest).find(), failedTest);
+    assertTrue(failedTest.contains("at demo.Controller.main(Controller.java:"), failedTest);
     assertTrue(results.get(2).output().contains("is violated; digests match"), results.toString());
   }
 }

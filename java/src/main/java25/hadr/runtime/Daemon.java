@@ -30,6 +30,7 @@ public final class Daemon {
     this.about = about;
     this.entropy = new Entropy(about.get("seed").getAsLong());
     effects.emit("reusable");
+    effects.emit("inspectable");
   }
 
   static Daemon replace(Options options, JsonObject about) {

@@ -46,7 +46,11 @@ public final class Main {
           jdkState.reset(daemon);
           daemon.scheduler().start(new Thread(program::run, "main"));
         }
-        JsonArray effects = kind.equals("reset") ? new JsonArray() : Daemon.current().step(message);
+        JsonArray effects = switch (kind) {
+          case "reset" -> new JsonArray();
+          case "inspect" -> Stacks.of(Daemon.current().scheduler().liveFibers());
+          default -> Daemon.current().step(message);
+        };
         responses.write((effects + "\n").getBytes(StandardCharsets.UTF_8));
         watchdog.onResponse();
       }

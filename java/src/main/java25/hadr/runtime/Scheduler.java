@@ -3,6 +3,7 @@ package hadr.runtime;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -84,11 +85,12 @@ public final class Scheduler {
     return "Thread-" + unnamedThreads++;
   }
 
+  List<Fiber> liveFibers() {
+    return fibers.values().stream().filter(it -> it.state != Thread.State.TERMINATED).toList();
+  }
+
   public Thread[] liveThreads() {
-    return fibers.values().stream()
-        .filter(fiber -> fiber.state != Thread.State.TERMINATED)
-        .map(fiber -> fiber.thread)
-        .toArray(Thread[]::new);
+    return liveFibers().stream().map(fiber -> fiber.thread).toArray(Thread[]::new);
   }
 
   public void start(Thread thread) {
