@@ -146,3 +146,13 @@ fn single_points_of_failure_agree_with_the_simulation() {
     }
     assert_eq!(problems, [""; 0]);
 }
+
+#[test]
+fn the_headline_agrees_with_the_rest_of_the_screen() {
+    let words = |name| Vec::from_iter(assess(name, "").1.split_whitespace()).join(" ");
+    let screen = words("finding-lost");
+    assert!(screen.contains("which can stop ZooKeeper, Kafka control plane, HDFS"), "{screen}");
+    let screen = words("patroni-etcd");
+    assert!(screen.contains("are lost if pg1") && screen.contains(" h some "), "{screen}");
+    assert!(screen.contains("Read: 2 databases, 1 etcd member, on"), "{screen}");
+}

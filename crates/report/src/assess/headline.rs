@@ -1,5 +1,7 @@
 //! The answer in a few sentences: the worst failure, what the changes gain, and what blocks a pass.
 
+use std::collections::BTreeSet;
+
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
 use hadr_check::Severity;
@@ -109,7 +111,12 @@ fn findings(assessment: &ClusterAssessment<'_>) -> String {
     let number = counted(points.len(), "single point of failure", "single points of failure");
     let limits = inspection.source.coverage();
     let qualifier = match (points.first(), limits.assumed_placement) {
-        (Some(worst), _) => format!(", which can stop {}", some(&worst.services, 3)),
+        (Some(_), _) => {
+            let mut seen = BTreeSet::new();
+            let services = points.iter().flat_map(|point| &point.services);
+            let services = Vec::from_iter(services.filter(|it| seen.insert(*it)).cloned());
+            format!(", which can stop {}", some(&services, 3))
+        }
         // Assumed servers and hosts may hide one.
         (None, Some(placement)) => format!(", if {placement}"),
         (None, None) if coverage::assumed(&limits).is_some() => {

@@ -86,7 +86,11 @@ fn recovery(outcome: &Outcome) -> String {
 fn harm(outcome: &Outcome) -> String {
     let is_intact =
         outcome.rpo != Figure::UNKNOWN && !hadr_campaign::internal::is_loss(outcome.rpo);
-    let loss = if is_intact { "none".to_string() } else { figure(outcome.rpo) };
+    let loss = match outcome.rpo == Figure::UNKNOWN && !outcome.lossy_services.is_empty() {
+        true => "some".to_string(),
+        false if is_intact => "none".to_string(),
+        false => figure(outcome.rpo),
+    };
     match outcome.split_brain_grade {
         grade if grade.is_harmful() => format!("{loss}; {}", grade.name()),
         _ => loss,
@@ -97,7 +101,16 @@ fn harm(outcome: &Outcome) -> String {
 fn stated_servers(limits: &Coverage) -> Option<String> {
     let servers = limits.inventory.servers.iter().filter(|server| {
         let has_label = role_label(server.role).is_some();
-        has_label && !server.basis.is_assumed() && server.stand_in != Some(StandIn::Support)
+        // Patroni's etcd may also be simulated from its own files.
+        let is_repeated = coverage::role_label(server.role, server.stand_in) == "etcd"
+            && limits
+                .inventory
+                .servers
+                .iter()
+                .any(|it| it.role == "etcd" && it.host == server.host)
+            && server.role != "etcd";
+        let is_stated = !server.basis.is_assumed() && server.stand_in != Some(StandIn::Support);
+        has_label && is_stated && !is_repeated
     });
     let hosts = BTreeSet::from_iter(servers.clone().map(|server| &server.host)).len();
     let labels = group_by(servers, |it| coverage::role_label(it.role, it.stand_in));
