@@ -196,7 +196,8 @@ fn simultaneous_leaders_fail_without_a_fault_or_get_a_warning() {
     folder.expect(&format!("run {DESIGN} {overwrites}"), 1, "log/fenced-copy");
 
     let warns = |program: String| {
-        let (_, text) = folder.run(&format!("fuzz {DESIGN} --runs 1 --out out {program}"));
+        let fuzz = format!("fuzz {DESIGN} {KEY}.fencing-token=false --runs 1 --out out");
+        let (_, text) = folder.run(&format!("{fuzz} {program}"));
         text.contains("cannot tell turns from several leaders")
     };
     assert!(warns(unsafe_controller("create")) && !warns(example("controller.py")));
@@ -260,7 +261,8 @@ fn without_a_token_only_a_running_leader_fails() {
 #[ignore = "run by .ci/run: needs Python"]
 fn lost_reply_to_a_create_is_found_at_once_with_the_node_that_it_left() {
     let program = unsafe_controller("forgets-node");
-    let fuzz = format!("fuzz {DESIGN} --runs 16 --out out --format json {program}");
+    let fuzz = format!("fuzz {DESIGN} {KEY}.fencing-token=false --runs 16 --out out {program}");
+    let fuzz = format!("{fuzz} --format json");
     let folder = Folder::new();
     let mut command = hadr(&[]);
     let output = command.args(shlex::split(&fuzz).unwrap()).current_dir(folder.path("")).output();

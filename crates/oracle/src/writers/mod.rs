@@ -63,7 +63,8 @@ pub(crate) struct Writers {
     unavoidable: OrdMap<Cause, Violation>,
     /// The first writer that kept running, and the time at which it was replaced.
     running: Option<(ProcessId, SimTime)>,
-    last_stale_write: Option<SimTime>,
+    /// The last write of each program that has not been elected again since.
+    stale_writes: OrdMap<ProcessId, SimTime>,
 }
 
 fn elapsed(from: SimTime, to: SimTime) -> SimDuration {
@@ -185,9 +186,10 @@ impl Checker for Writers {
                 let write = Takeover { by: writer, at: entry.at, event: entry.event };
                 let terms = self.groups.entry(policy.group).or_default();
                 let Some(takeover) = terms.on_write(write, decision.term, raises_token) else {
+                    self.stale_writes.remove(&writer);
                     return;
                 };
-                self.last_stale_write = Some(entry.at);
+                self.stale_writes.insert(writer, entry.at);
                 let cause = decision.cause(takeover.at, was_held, policy.overlap_max);
                 let is_promised = |it: &Cause| policy.has_token || matches!(it, Cause::Running(_));
                 if let Some(cause) = cause.filter(is_promised) {
@@ -198,7 +200,7 @@ impl Checker for Writers {
     }
 
     fn awaits(&self, now: SimTime) -> Option<&'static Property> {
-        let is_recent = self.last_stale_write.is_some_and(|last| now < last + OBSERVATION);
+        let is_recent = self.stale_writes.values().any(|last| now < *last + OBSERVATION);
         (is_recent && self.running.is_none()).then_some(&PROPERTY)
     }
 

@@ -107,3 +107,11 @@ fn overlap_is_permitted_up_to_its_limit_and_reported_in_full() {
     let [violation] = &violations[..] else { panic!("{violations:?}") };
     assert!(violation.at == at(31) && violation.claim.contains("at least 92"), "{violation:?}");
 }
+
+#[test]
+fn run_need_not_wait_for_a_leader_that_was_elected_again() {
+    let mut history = History::new(false, 0).write(OLD, [10, 30], false);
+    history.events.push((35, OLD, DECIDED, [99, at(34).as_nanos(), 0, 0]));
+    history.events.push((35, RESOURCE, APPLIED, [OLD.into(), 99, 0, 0]));
+    assert!(!history.oracle().has_pending_checks(at(36)));
+}
