@@ -69,6 +69,10 @@ pub(super) struct CheckArgs {
     #[arg(long, value_enum, default_value_t = CheckFormat::Text, help_heading = "Output")]
     format: CheckFormat,
 
+    /// List every note on how the files were read
+    #[arg(long, help_heading = "Output")]
+    verbose: bool,
+
     #[command(flatten)]
     pub(super) style: OutputStyle,
 }
@@ -169,13 +173,6 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
                 InspectionError::Load(error) => Failure::BadInput(error.to_string()),
             },
         )?;
-    // Findings depend on the importer's choices and assumptions, so print them.
-    if let Some(import) = source.import.as_ref().filter(|_| !args.style.quiet) {
-        if !input.paths.is_empty() {
-            print_stderr(&import_summary::files(import));
-        }
-        import.imported.notes.iter().for_each(|note| print_stderr(&format!("note: {note}")));
-    }
     let (title, subject) = (input.title(), Subject { input, source });
     if args.prove {
         subject.prove(&mut checked, &registry)?;
@@ -201,6 +198,14 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
         }
         CheckFormat::Sarif => print(&hadr_report::pretty(&check_json::sarif(&checked))),
         CheckFormat::Github => print(&check_json::github(&checked)),
+    }
+    // Findings depend on the importer's choices and assumptions, so these follow them.
+    if let Some(import) = subject.source.import.as_ref().filter(|_| !args.style.quiet) {
+        if !subject.input.paths.is_empty() {
+            print_stderr(&import_summary::files(import));
+        }
+        let is_verbose = args.verbose || args.format != CheckFormat::Text;
+        import_summary::notes(import, is_verbose).iter().for_each(|note| print_stderr(note));
     }
     let unproved = checked
         .findings

@@ -2,7 +2,7 @@
 //!
 //! Nameservices are resolved as in Hadoop's `HAUtil` and `DFSUtil`.
 
-use hadr_import::internal::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, STAND_IN};
+use hadr_import::internal::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, SET_BY_SCRIPT, STAND_IN};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};
@@ -178,6 +178,11 @@ impl<'a> Design<'a> {
     pub(crate) fn may_have_more(&self, role: &str) -> bool {
         self.all_of(MINIMUM_COUNT).any(|marker| marker.only.as_deref() == Some(role))
             || self.markers(role).next().is_some()
+    }
+
+    /// Whether a script or a Dockerfile may set `key`, so that its default proves nothing.
+    pub(crate) fn may_be_scripted(&self, key: &str) -> bool {
+        self.all_of(SET_BY_SCRIPT).any(|marker| marker.value == key)
     }
 
     /// The HA nameservices. Empty for a client configuration.

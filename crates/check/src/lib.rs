@@ -55,6 +55,7 @@ pub fn check_with<'a>(
         families.into_iter().flat_map(|family| (family.find)(design)).collect();
     rules::drop_invalidated_findings(&mut findings);
     rules::drop_guessed_findings(design, &mut findings);
+    rules::drop_repeated_storage_findings(design, &mut findings);
     findings.sort_by(|one, other| {
         let rank = |finding: &Finding| {
             (std::cmp::Reverse(finding.rule.severity), finding.at.is_none(), finding.at.clone())

@@ -62,6 +62,13 @@ pub const ASSUMED_SERVER: &str = "<assumed server>";
 /// Like [`ASSUMED_SERVER`], for a server of a system that the files do not describe.
 pub const STAND_IN: &str = "<stand-in>";
 
+/// The key of a raw setting whose `only` and value are the role and the label of a container whose
+/// data does not outlive it.
+pub const EPHEMERAL_STORAGE: &str = "<ephemeral storage>";
+
+/// The key of a raw setting whose value is a key that a script or a Dockerfile may set.
+pub const SET_BY_SCRIPT: &str = "<set by a script>";
+
 /// The key of a raw setting whose `only` is a role that may have more servers than were imported.
 pub const MINIMUM_COUNT: &str = "<minimum count>";
 

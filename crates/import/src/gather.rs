@@ -19,8 +19,8 @@ use crate::resources::{KeyIndex, Resources, load_hdfs_default};
 use crate::stack::{Stack, has_known_backends};
 use crate::xml::Property;
 use crate::{
-    consistency, haproxy, host_files, impala_defaults, keepalived, signatures, site_file,
-    templates, text, yaml, zoo_cfg,
+    consistency, haproxy, host_files, impala_defaults, keepalived, mysql_servers, signatures,
+    site_file, templates, text, yaml, zoo_cfg,
 };
 
 /// The parsed files.
@@ -205,6 +205,7 @@ fn stack(draft: &mut Draft<'_>, export: &Export) -> Result<Stack, Diagnostic> {
         )?),
         ..Stack::default()
     };
+    stack.mysql_servers = mysql_servers::find(stack.my_cnf.as_deref().unwrap_or_default(), draft);
     if !export.impala_daemons.is_empty() {
         stack.flags = Some([export.impala_flags.lines(), stack.flags.unwrap_or_default()].concat());
     }

@@ -45,6 +45,8 @@ pub struct Inputs {
     pub(crate) notes: Vec<String>,
     /// The services whose files were skipped.
     pub(crate) unassessed: Vec<UnassessedService>,
+    /// The keys that skipped scripts may set.
+    pub(crate) scripted: Vec<crate::scripts::ScriptedKey>,
 }
 
 impl Inputs {

@@ -4,8 +4,8 @@ use crate::PathImport;
 pub use crate::containers::{NEXT_FILE, Operation, Spelling, spell};
 pub use crate::copies::{CheckedCopy, copies, prefer_copy};
 pub use crate::coverage::{
-    ASSUMED_SERVER, AssumedServers, Coverage, MINIMUM_COUNT, Manager, NO_SEEDS, OPENSEARCH,
-    STAND_IN, UnassessedService, ZEN_DISCOVERY,
+    ASSUMED_SERVER, AssumedServers, Coverage, EPHEMERAL_STORAGE, MINIMUM_COUNT, Manager, NO_SEEDS,
+    OPENSEARCH, SET_BY_SCRIPT, STAND_IN, UnassessedService, ZEN_DISCOVERY,
 };
 pub use crate::discover::BROKEN_LINK;
 pub use crate::flags::INVENTORY;

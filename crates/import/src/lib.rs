@@ -47,12 +47,14 @@ mod krb5;
 mod krb5_syntax;
 mod kubernetes;
 mod kubernetes_secrets;
+mod mysql_servers;
 mod options;
 mod pasting;
 mod patroni;
 mod raw_settings;
 mod resources;
 mod routers;
+mod scripts;
 mod secrets;
 mod security;
 mod shared_ensemble;
@@ -181,7 +183,7 @@ fn run(
     notes.extend(draft.cluster.oversized_roles());
     let assumed_placement = inputs.containers.assumed_placement(&inventory, &draft.cluster.facts);
     inventory.guesses = inventory::guesses(&inventory, &draft, assumed_placement.is_some());
-    let (paths, markers) = (draft.paths(), inventory::markers(&inventory));
+    let (paths, markers) = (draft.paths(), inventory::markers(&inventory, inputs));
     let coverage = Coverage {
         unassessed,
         assumed: inventory::assumed_servers(&inventory, &draft.cluster.facts),
@@ -193,6 +195,8 @@ fn run(
     };
     let mut imported = convert::convert(draft, notes)?;
     inputs.containers.origins.relocate_settings(&mut imported);
+    let unchecked = scripts::notes(&inputs.scripted, &imported, &coverage.inventory);
+    imported.notes.extend(unchecked);
     imported.said.splice(..0, markers);
     Ok((imported, paths, coverage))
 }

@@ -14,6 +14,7 @@ use super::host_files::is_loopback;
 use super::hosts::HostTable;
 use super::inventory::gaps;
 use super::keepalived::Keepalived;
+use super::mysql_servers::{self, MysqlServer};
 use super::options::{Line, parse_bool};
 use super::resources::Resources;
 use super::{hiveserver2, patroni};
@@ -51,6 +52,7 @@ type Hosts = Vec<(String, SourcePos)>;
 pub(super) struct Stack {
     pub(super) hive: Option<Resources>,
     pub(super) my_cnf: Option<Vec<Line>>,
+    pub(super) mysql_servers: Vec<MysqlServer>,
     /// The files of all members, concatenated.
     pub(super) patroni: Option<Vec<Line>>,
     /// Orchestrator's configuration.
@@ -141,6 +143,10 @@ impl Stack {
         let own = jdbc_hosts.first().filter(is_backend);
         if let Some(primary) = own.or(databases.first().map(|(host, _)| host)) {
             cluster.facts.put_first(DATABASE, primary);
+        }
+        if let Some(lines) = self.my_cnf.as_mut().filter(|_| !cluster.is_postgres && !cluster.derby)
+        {
+            mysql_servers::add(&self.mysql_servers, lines, &mut cluster, table);
         }
         let lacks_proxy = self.hive.is_none() && keepalived.is_none();
         add_balanced(&mut cluster, &metastores, METASTORE, lacks_proxy.then_some(METASTORE_PROXY));

@@ -12,6 +12,8 @@ pub(super) enum Case {
     Elasticsearch(&'static str),
     /// The texts of several files for one flag.
     Files(&'static str, &'static [&'static str]),
+    /// A directory in `tests/data/inventory`.
+    Folder(&'static str),
     /// A directory in `tests/field`.
     Field(&'static str),
     /// A valid cluster configuration with these changes.
@@ -238,6 +240,9 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ),
     ("statements/commits-not-synced", Case::Files("--my-cnf", &["[mysqld]\nsync_binlog=0"])),
     ("kafka/temporary-directory", Case::Kafka("log.dirs=/data,/dev/shm/kafka")),
+    ("disks/ephemeral-storage", Case::Folder("zk-emptydir")),
+    ("statements/embedded-derby", Case::Folder("derby")),
+    ("statements/manual-promotion", Case::Folder("mysql-three")),
     ("kafka/misspelt-key", Case::Kafka("min.insync.replica=2")),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),

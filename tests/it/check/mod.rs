@@ -48,6 +48,7 @@ fn reader<'a>(case: &'a Case, vocabulary: &'a Vocabulary) -> (Read<'a>, Origin) 
         Field(name) => {
             of_files(field::import_folder(name, vocabulary).expect("an import"), vocabulary)
         }
+        Case::Folder(name) => of_files(crate::inventory::imported(name), vocabulary),
         Case::HBase(key, value) => {
             of_files(crate::hbase::import(key, value, vocabulary), vocabulary)
         }

@@ -2,6 +2,7 @@
 
 mod assessments;
 mod compose;
+mod containers;
 mod corrections;
 mod properties;
 mod readings;
@@ -14,7 +15,7 @@ use hadr::systems::IMPORTERS;
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_core::model::Registry;
 use hadr_import::internal::Inventory;
-use hadr_import::{Inputs, import_paths};
+use hadr_import::{Imported, Inputs, import_paths};
 use hadr_scenario::Vocabulary;
 
 use crate::scenario::Files;
@@ -73,6 +74,16 @@ fn try_read(files: &Files) -> Result<Reading, String> {
 #[track_caller]
 fn read(files: &Files) -> Reading {
     try_read(files).unwrap()
+}
+
+pub(crate) fn imported(name: &str) -> Imported {
+    read(&fixture(name)).inspection.source.import.unwrap().imported
+}
+
+/// The files with a replacement in one of them.
+fn edited(files: &Files, name: &str, from: &str, to: &str) -> Files {
+    assert!(text(files, name).contains(from), "{name} lacks {from}");
+    with(files, &[(name, &text(files, name).replace(from, to))])
 }
 
 impl Reading {

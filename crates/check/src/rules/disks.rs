@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
+use hadr_import::internal::EPHEMERAL_STORAGE;
 use hadr_scenario::RawSetting;
 
 use crate::analysis::datanodes::have_spare;
@@ -36,6 +37,13 @@ const TEMPORARY: Rule = Rule {
     title: "persistent data is stored in a temporary directory",
     because: "a reboot or clean-up job can empty /tmp and in-memory file systems; Hadoop's \
               default directories are under /tmp",
+};
+pub(super) const EPHEMERAL: Rule = Rule {
+    id: "disks/ephemeral-storage",
+    severity: Severity::Lethal,
+    title: "a server's data is deleted with its container",
+    because: "an emptyDir, a tmpfs and a container's own file system start empty whenever a pod is \
+              evicted, updated or moved to another node",
 };
 const DIRECTORY: Rule = Rule {
     id: "disks/shared-directory",
@@ -80,6 +88,7 @@ pub(super) const FAMILY: Family = Family {
         &NO_SYNC,
         &TRUST_EMPTY,
         &TEMPORARY,
+        &EPHEMERAL,
         &DIRECTORY,
         &ONE_REPLICA,
         &FEW_EDITS,
@@ -103,6 +112,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(trust_empty(design));
     if design.origin == Origin::Upstream {
         found.extend(temporary(design));
+        found.extend(ephemeral(design));
         found.extend(shared_directory(design));
         found.extend(one_replica(design));
     }
@@ -233,6 +243,30 @@ fn is_temporary(path: &str) -> bool {
         && below.into_iter().flatten().any(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
+fn ephemeral(design: &Design<'_>) -> Vec<Finding> {
+    let finding = |marker: &RawSetting| {
+        let lost = match marker.only.as_deref() {
+            Some("namenode") => "its fsimage, and cannot start until it is bootstrapped",
+            Some("journalnode") => "its copy of the edit log",
+            Some("datanode") => "its blocks",
+            Some("zookeeper") => "the transactions that it acknowledged",
+            Some("elasticsearch") => "its shards and the cluster state",
+            _ => "its logs",
+        };
+        Finding::missing(&EPHEMERAL, Some(marker)).explain(
+            format!(
+                "When a container of {} is replaced, it loses {lost}. If all are replaced at \
+                 once, the data is gone.",
+                marker.value
+            ),
+            "Mount a persistent volume at the data directory.\n(A StatefulSet takes \
+             volumeClaimTemplates, and Strimzi the storage type persistent-claim. Copy the data \
+             first.)",
+        )
+    };
+    design.all_of(EPHEMERAL_STORAGE).map(finding).collect()
+}
+
 /// Reports the directories of HDFS and ZooKeeper that a reboot may empty.
 fn temporary(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
@@ -253,14 +287,22 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let fix = format!("{} = {suggested_path}", setting.name);
         Finding::about(&TEMPORARY, Some(setting)).explain(consequence(subject), fix)
     };
+    let is_ephemeral =
+        |role: &str| design.all_of(EPHEMERAL_STORAGE).any(|it| it.only.as_deref() == Some(role));
     let directory = |key: &str, default: &str, (subject, suggested_path): (&str, &str)| {
+        // The keys are named after their roles. Another directory would be lost just the same.
+        if is_ephemeral(key.split('.').nth(1)?) {
+            return None;
+        }
         if let Some(setting) = written(key) {
             return Some(about(setting, subject, suggested_path));
         }
         // These are separate keys, not suffixed forms of the directory key.
         let sets_directory =
             |setting: &RawSetting| !matches!(&setting.key[key.len()..], ".restore" | ".perm");
-        if design.all_of(key).any(sets_directory) || !lost(default) {
+        let is_scripted = design.may_be_scripted(key)
+            || default.contains("hadoop.tmp.dir") && design.may_be_scripted("hadoop.tmp.dir");
+        if design.all_of(key).any(sets_directory) || is_scripted || !lost(default) {
             return None;
         }
         let anchors = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
@@ -312,7 +354,8 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let default = "${hadoop.tmp.dir}/dfs/data";
         found.extend(directory(DATA_DIR, default, ("A DataNode", "/data/1/dn,/data/2/dn")));
     }
-    if let Some(setting) = written("dataDir").or_else(|| written("dataLogDir")) {
+    let zookeeper_dir = written("dataDir").or_else(|| written("dataLogDir"));
+    if let Some(setting) = zookeeper_dir.filter(|_| !is_ephemeral("zookeeper")) {
         let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
         let description = "all ZooKeeper servers reboot with empty data directories";
         let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
@@ -355,9 +398,15 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
 fn one_replica(design: &Design<'_>) -> Option<Finding> {
     const KEY: &str = "dfs.replication";
     let setting = design.all_of(KEY).find(|setting| setting.key == KEY && setting.value == "1")?;
+    let fix = match design.of_role("datanode").count() {
+        _ if design.may_have_more("datanode") => "dfs.replication = 3",
+        1 => "dfs.replication = 3\n(Add two DataNodes first. No setting helps while there is one.)",
+        2 => "dfs.replication = 2\n(For the usual three replicas, add a DataNode.)",
+        _ => "dfs.replication = 3",
+    };
     let finding = Finding::about(&ONE_REPLICA, Some(setting)).explain(
         "Any DataNode disk failure loses files. NameNode HA does not protect against this.",
-        "dfs.replication = 3",
+        fix,
     );
     let Some(files) =
         design.namespaces().first().map(|nameservice| Workload::Files(nameservice.name))

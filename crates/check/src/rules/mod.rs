@@ -27,6 +27,8 @@ mod timeouts;
 mod voters;
 pub(crate) mod yarn;
 
+use hadr_import::internal::EPHEMERAL_STORAGE;
+
 use crate::design::Design;
 use crate::family::Family;
 use crate::finding::Finding;
@@ -93,6 +95,23 @@ const COUNTING_RULES: [(&str, &str); 15] = [
 pub(crate) fn drop_guessed_findings(design: &Design<'_>, findings: &mut Vec<Finding>) {
     for (rule, _) in COUNTING_RULES.iter().filter(|(_, role)| design.may_have_more(role)) {
         findings.retain(|finding| finding.rule.id != *rule);
+    }
+}
+
+/// Removes the finding of a missing volume where a system's own critical rule asks for that volume.
+pub(crate) fn drop_repeated_storage_findings(design: &Design<'_>, findings: &mut Vec<Finding>) {
+    const OWN_RULES: [(&str, &str); 2] = [
+        ("kafka-broker", "kafka/temporary-directory"),
+        ("elasticsearch", "elasticsearch/temporary-directory"),
+    ];
+    for (role, rule) in OWN_RULES {
+        if findings.iter().any(|finding| finding.rule.id == rule) {
+            let markers = design.all_of(EPHEMERAL_STORAGE);
+            for marker in markers.filter(|marker| marker.only.as_deref() == Some(role)) {
+                findings
+                    .retain(|it| it.rule != &disks::EPHEMERAL || it.at != Some(marker.at.clone()));
+            }
+        }
     }
 }
 

@@ -71,9 +71,30 @@ pub(crate) struct Container {
     /// The machine to which it is bound.
     pub(crate) node: Option<String>,
     pub(crate) at: Location,
+    /// The Kubernetes workload, whose pods have its name and a number.
+    pub(crate) workload: Option<String>,
+    /// The normalised paths of the user's files and folders that it mounts.
+    mounts: Vec<String>,
+    /// The value of MySQL's `--server-id` in its command.
+    pub(crate) server_id: Option<u32>,
+}
+
+/// A daemon whose data does not outlive its container.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct EphemeralStorage {
+    pub(crate) role: &'static str,
+    pub(crate) label: String,
+    pub(crate) at: Location,
 }
 
 impl Container {
+    /// Whether it mounts this file, or a folder above it.
+    pub(crate) fn mounts(&self, path: &str) -> bool {
+        let path = loader::normalise(path);
+        let is_below = |rest: &str| rest.is_empty() || rest.starts_with('/');
+        self.mounts.iter().any(|mount| path.strip_prefix(mount).is_some_and(is_below))
+    }
+
     /// The role of a container that no image reader has imported.
     pub(crate) const UNKNOWN_ROLE: &str = "container";
 }
@@ -87,6 +108,7 @@ pub(crate) struct ContainerFacts {
     /// Every Kafka broker has a file, so none is to be assumed.
     pub(crate) lists_all_brokers: bool,
     pub(crate) containers: Vec<Container>,
+    pub(crate) ephemeral: Vec<EphemeralStorage>,
     /// What is assumed about the hosts of the imported containers.
     placement: Option<&'static str>,
     /// The same for the others, which count only if the settings name them.
@@ -185,15 +207,11 @@ impl Expansion {
     }
 }
 
-/// Expands container files. `ordinary` are the other configuration files, and `cluster` selects one
-/// of several Strimzi clusters.
-pub(crate) fn expand(
+/// The services that the files define, and the resources among which those of Kubernetes are.
+fn read_services(
     files: &[ContainerFile],
-    ordinary: &[(&str, &'static str)],
-    cluster: Option<&str>,
-    reader: &dyn FileReader,
-) -> Result<Expansion, Diagnostic> {
-    let loader = Loader::new(reader);
+    loader: &Loader<'_>,
+) -> Result<(Vec<Service>, Vec<document::Node>, Expansion), Diagnostic> {
     let (mut projects, mut manifests, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     for file in files.iter().filter(|file| file.kind != Kind::Variables) {
         match file.text.clone().and_then(|text| recognise::parse_rendered(&file.path, &text)) {
@@ -205,8 +223,30 @@ pub(crate) fn expand(
     }
     let mut expansion = Expansion { errors, ..Expansion::default() };
     let resources = kubernetes::Resources::of(&manifests)?;
-    let mut services = compose::services(&projects, &loader, &mut expansion)?;
-    services.extend(resources.services(&loader, &mut expansion)?);
+    let mut services = compose::services(&projects, loader, &mut expansion)?;
+    services.extend(resources.services(loader, &mut expansion)?);
+    Ok((services, manifests, expansion))
+}
+
+/// The containers of files whose settings cannot be imported. They still show which hosts exist.
+pub(crate) fn without_settings(files: &[ContainerFile], reader: &dyn FileReader) -> ContainerFacts {
+    let services = read_services(files, &Loader::new(reader)).map(|(services, ..)| services);
+    let containers =
+        services.iter().flatten().flat_map(|it| it.containers(Container::UNKNOWN_ROLE));
+    ContainerFacts { containers: containers.collect(), ..ContainerFacts::default() }
+}
+
+/// Expands container files. `ordinary` are the other configuration files, and `cluster` selects one
+/// of several Strimzi clusters.
+pub(crate) fn expand(
+    files: &[ContainerFile],
+    ordinary: &[(&str, &'static str)],
+    cluster: Option<&str>,
+    reader: &dyn FileReader,
+) -> Result<Expansion, Diagnostic> {
+    let loader = Loader::new(reader);
+    let (mut services, manifests, expansion) = read_services(files, &loader)?;
+    let resources = kubernetes::Resources::of(&manifests)?;
     let variable_files =
         BTreeSet::from_iter(services.iter().flat_map(|it| it.variable_files.clone()));
     for file in files.iter().filter(|file| file.kind == Kind::Variables) {

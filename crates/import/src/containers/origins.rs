@@ -7,6 +7,7 @@ use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
 use crate::Imported;
+use crate::inventory::Location;
 
 /// The key of a raw setting that precedes those of each file, if any file is generated. The
 /// positions no longer tell servers apart, since one Compose file may hold all of them.
@@ -28,6 +29,10 @@ impl Place {
     pub(super) fn error(&self, message: impl Into<String>, hint: &str) -> Diagnostic {
         let (line, column, hint) = (self.line, self.column, Some(hint.to_string()));
         Diagnostic { line, column, hint, ..Diagnostic::of_file(&self.file, message) }
+    }
+
+    pub(super) fn location(&self) -> Location {
+        Location { file: self.file.to_string(), line: self.line }
     }
 
     pub(super) fn note(&self, note: &str) -> String {

@@ -10,13 +10,12 @@ use super::origins::{Origin, Place};
 use super::service::{Platform, Service, Value};
 use super::settings::{Format, Settings};
 use super::spelling::{Form, Target};
-use super::{Container, Expansion, GeneratedFile};
+use super::{EphemeralStorage, Expansion, GeneratedFile};
 use crate::cluster::{RPC, SHARED_EDITS};
 use crate::copies::{FileCopy, Usage};
-use crate::display::name_list;
+use crate::display::{file_name, name_list};
 use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG};
 use crate::inputs::FileFlag;
-use crate::inventory::Location;
 use crate::secrets::{key_without_value, mentions_secret};
 use crate::{ARCHIVE_SEPARATOR, text, xml, zoo_cfg};
 
@@ -49,6 +48,14 @@ pub(super) struct Output<'a> {
 
 pub(super) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
     format!("{}{ARCHIVE_SEPARATOR}{owner}/{name}", place.file)
+}
+
+/// The keys and values of a site file or a properties file.
+fn settings_in(text: &str) -> Vec<(String, String)> {
+    match xml::parse(0, text).ok().filter(|_| text::is_xml(text)) {
+        Some(steps) => xml::properties(steps).into_iter().map(|it| (it.name, it.value)).collect(),
+        None => zoo_cfg::read_lines(0, text).into_iter().map(|it| (it.key, it.value)).collect(),
+    }
 }
 
 impl<'a> Output<'a> {
@@ -84,56 +91,50 @@ impl<'a> Output<'a> {
         true
     }
 
-    /// Lets the containers describe a system if its ordinary files name no other server. Those are
-    /// then an application's files or samples.
-    fn dismiss_client_files(&mut self, flags: &[FileFlag]) {
+    /// Whether each server that a file lists is a container.
+    fn lists_only_containers(&self, text: &str) -> bool {
         const LISTS: [&str; 5] =
             ["fs.default", RPC, "zookeeper.connect", "controller.quorum.", "server."];
+        let settings = settings_in(text);
+        let lists = settings.iter().filter(|(key, _)| LISTS.iter().any(|it| key.starts_with(it)));
+        // A value without a port is a timeout or a nameservice.
+        let mut hosts = lists
+            .filter(|(_, value)| value.rsplit("//").next().is_some_and(|it| it.contains(':')))
+            .flat_map(|(_, value)| hosts_in(value));
+        hosts.all(|host| {
+            is_own_address(host)
+                || host.parse::<u16>().is_ok()
+                || !self.directory.resolve(host).is_empty()
+        })
+    }
+
+    /// Lets the containers describe a system if no server reads its ordinary files. Those are then
+    /// an application's files, samples, or the defaults with which an image is built.
+    fn dismiss_unused_files(&mut self, flags: &[FileFlag], services: &[&Service]) {
         let is_rival = |name: &str| flags.iter().any(|flag| flag.name == name);
-        let names_only_containers = |&(path, name): &(&str, &str)| {
+        let is_unused = |&(path, name): &(&str, &str)| {
             let kinds = [CORE_SITE, HDFS_SITE, ZOO_CFG, crate::kafka::SERVER];
             let is_comparable = kinds.iter().any(|flag| flag.name == name);
             let Some(text) = self.loader.read_path(path).filter(|_| is_comparable) else {
                 return false;
             };
-            let settings = match xml::parse(0, &text).ok().filter(|_| text::is_xml(&text)) {
-                Some(steps) => {
-                    xml::properties(steps).into_iter().map(|it| (it.name, it.value)).collect()
-                }
-                None => Vec::from_iter(
-                    zoo_cfg::read_lines(0, &text).into_iter().map(|it| (it.key, it.value)),
-                ),
-            };
+            // If the mounted files list a server outside, the ordinary file may be that server's.
+            let is_replaced = services.iter().all(|service| {
+                let own = service.files.get(file_name(path));
+                own.is_some_and(|file| self.lists_only_containers(&file.text))
+            });
             // The settings of a server show that its image was built with this file.
-            let is_built_in = settings.iter().any(|(key, _)| key.starts_with(SHARED_EDITS));
-            let lists =
-                settings.iter().filter(|(key, _)| LISTS.iter().any(|it| key.starts_with(it)));
-            // A value without a port is a timeout or a nameservice.
-            let mut hosts = lists
-                .filter(|(_, value)| value.rsplit("//").next().is_some_and(|it| it.contains(':')))
-                .flat_map(|(_, value)| hosts_in(value));
-            let is_inside = |host: &str| {
-                is_own_address(host)
-                    || host.parse::<u16>().is_ok()
-                    || !self.directory.resolve(host).is_empty()
-            };
-            !is_built_in && hosts.all(is_inside)
+            let is_built_in = settings_in(&text).iter().any(|it| it.0.starts_with(SHARED_EDITS));
+            is_replaced || !is_built_in && self.lists_only_containers(&text)
         };
-        if self.others.iter().filter(|(_, name)| is_rival(name)).all(names_only_containers) {
+        if self.others.iter().filter(|(_, name)| is_rival(name)).all(is_unused) {
             self.others.retain(|(_, name)| !is_rival(name));
         }
     }
 
     /// States that each replica of a service runs `role`.
     pub(super) fn add_containers(&mut self, role: &'static str, service: &Service) {
-        let at = Location { file: service.place.file.to_string(), line: service.place.line };
-        // The other names of a scaled service stand for all its replicas.
-        let aliases = if service.hosts.len() == 1 { &service.aliases[..] } else { &[] };
-        for host in &service.hosts {
-            let names = [host].into_iter().chain(aliases).cloned().collect();
-            let (node, at) = (service.node.clone(), at.clone());
-            self.expansion.facts.containers.push(Container { role, names, node, at });
-        }
+        self.expansion.facts.containers.extend(service.containers(role));
     }
 
     /// The path of the file that was added last.
@@ -164,7 +165,7 @@ impl<'a> Output<'a> {
         let Some(first) = services.first() else { return Ok(false) };
 
         if services.iter().any(|it| !it.variables.is_empty() || !it.files.is_empty()) {
-            self.dismiss_client_files(flags);
+            self.dismiss_unused_files(flags, services);
         }
         let labels = Vec::from_iter(services.iter().map(|service| &service.label));
         if self.is_described(flags, &name_list(&labels, LIST_WIDTH), &first.place) {
@@ -206,13 +207,15 @@ impl<'a> Output<'a> {
     }
 
     /// Reports a daemon whose data, in `folders`, does not outlive its container.
-    pub(super) fn check_storage(&mut self, service: &Service, folders: &str) {
+    pub(super) fn check_storage(&mut self, role: &'static str, service: &Service, folders: &str) {
         if service.loses(folders) {
-            self.note_ephemeral(&service.place, &service.label);
+            self.note_ephemeral(role, &service.place, &service.label);
         }
     }
 
-    pub(super) fn note_ephemeral(&mut self, place: &Place, label: &str) {
+    pub(super) fn note_ephemeral(&mut self, role: &'static str, place: &Place, label: &str) {
+        let storage = EphemeralStorage { role, label: label.to_string(), at: place.location() };
+        self.expansion.facts.ephemeral.push(storage);
         let note =
             "the simulation keeps data across restarts, but a replaced container loses it in";
         self.remark(place, note, label);

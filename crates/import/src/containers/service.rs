@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
+use super::Container;
 use super::loader::Text;
 use super::origins::Place;
 use crate::display::file_name;
@@ -99,6 +100,8 @@ pub(super) struct Service {
     pub(super) files: BTreeMap<String, Rc<Text>>,
     /// The paths of its `env_file`s.
     pub(super) variable_files: Vec<String>,
+    /// The normalised paths of the sources of its bind mounts.
+    pub(super) mounts: Vec<String>,
     /// The folders whose contents outlive the container.
     pub(super) volumes: Vec<String>,
     /// The folders that are in memory.
@@ -131,6 +134,7 @@ impl Service {
             variables: BTreeMap::new(),
             files: BTreeMap::new(),
             variable_files: Vec::new(),
+            mounts: Vec::new(),
             volumes: Vec::new(),
             memory_folders: Vec::new(),
             node: None,
@@ -140,6 +144,26 @@ impl Service {
             problem: None,
             notes: Vec::new(),
         }
+    }
+
+    /// Its replicas, each of which runs `role`.
+    pub(super) fn containers(&self, role: &'static str) -> impl Iterator<Item = Container> {
+        // The other names and the settings of a scaled service stand for all its replicas.
+        let is_single = self.hosts.len() == 1;
+        let aliases = if is_single { &self.aliases[..] } else { &[] };
+        let server_id = self.command.iter().filter(|_| is_single).find_map(|word| {
+            let (option, id) = word.text.split_once('=')?;
+            id.parse().ok().filter(|_| ["--server-id", "--server_id"].contains(&option))
+        });
+        self.hosts.iter().map(move |host| Container {
+            role,
+            names: [host].into_iter().chain(aliases).cloned().collect(),
+            node: self.node.clone(),
+            at: self.place.location(),
+            workload: (self.platform == Platform::Kubernetes).then(|| self.name.clone()),
+            mounts: if is_single { self.mounts.clone() } else { Vec::new() },
+            server_id,
+        })
     }
 
     pub(super) fn set_image(&mut self, reference: &str) {
@@ -251,6 +275,11 @@ impl Service {
     pub(super) fn loses(&self, folders: &str) -> bool {
         let is_pod = self.platform == Platform::Kubernetes;
         let is_lost = |folder: &str| {
+            // A DataNode's folder may start with its storage type. A RAM disk is only a cache.
+            let (storage_type, folder) = folder.split_once(']').unwrap_or(("", folder));
+            if storage_type.ends_with("RAM_DISK") {
+                return false;
+            }
             let folder = folder.trim().strip_prefix("/volume/").unwrap_or(folder);
             let is_known = folder != "/unknown" && !folder.is_empty() && !folder.contains('$');
             // The daemon keeps its data in subfolders, so a volume below the folder may hold them.

@@ -77,6 +77,9 @@ impl Discovery {
         }
         self.notes.push(format!("{error} (so the container files are skipped)"));
         files.iter().for_each(|file| self.leave_out(&file.path));
+        let found = Found { contents: std::mem::take(&mut self.contents), reader };
+        self.facts = containers::without_settings(&files, &found);
+        self.contents = found.contents;
         import(self, &readable).map_err(|_| error)
     }
 

@@ -180,7 +180,9 @@ fn import_found(
     inputs.notes = notes;
     let found = Found { contents, reader };
     let others = skipped.iter().filter(|file| file.reason == recognise::UNRELATED);
-    inputs.unassessed = crate::unassessed::in_files(others.map(|file| &*file.path), &found);
+    let others = others.map(|file| &*file.path);
+    inputs.scripted = crate::scripts::scripted_keys(others.clone(), &found);
+    inputs.unassessed = crate::unassessed::in_files(others, &found);
     inputs.unassessed.extend(unassessed);
     // The files that might have mattered come first.
     skipped.sort_by_key(|file| file.reason == recognise::UNRELATED);

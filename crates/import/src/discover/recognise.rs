@@ -134,6 +134,13 @@ pub fn is_scenario(path: &str, bytes: &[u8]) -> bool {
 /// The file's kind, or the reason to skip it. `is_given` means that the user named this file.
 pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &'static str> {
     let kind = apparent_kind(path, text, is_given);
+    // A build file may contain the files that it generates, or be named after a role.
+    if crate::scripts::is_build_file(path) {
+        let has_variables = kind == Ok(ENV_FILE) && !property_lines(path, text).is_empty();
+        if !has_variables {
+            return Err(UNRELATED);
+        }
+    }
     if !defines_secret(text) {
         return kind;
     }

@@ -6,8 +6,9 @@ use hadr_scenario::SourceSpan;
 use hadr_scenario::reader::raw_settings::RawSetting;
 
 use super::{Basis, Facts, Guess, Inventory, Location, SimulatedServer, StandIn};
+use crate::Inputs;
 use crate::cluster::NAMENODE;
-use crate::coverage::{ASSUMED_SERVER, AssumedServers, STAND_IN};
+use crate::coverage::{ASSUMED_SERVER, AssumedServers, EPHEMERAL_STORAGE, SET_BY_SCRIPT, STAND_IN};
 use crate::datanodes::DATANODE;
 use crate::importer::Draft;
 
@@ -102,16 +103,22 @@ pub(crate) fn guesses(inventory: &Inventory, draft: &Draft<'_>, lacks_nodes: boo
     guesses
 }
 
-/// Tells the check rules which servers are assumed or stand-ins. These precede all other settings.
-pub(crate) fn markers(inventory: &Inventory) -> Vec<RawSetting> {
-    let markers = inventory.servers.iter().filter_map(|server| {
+/// Tells the check rules which servers are assumed or stand-ins, and then what is known about their
+/// storage. These precede all other settings.
+pub(crate) fn markers(inventory: &Inventory, inputs: &Inputs) -> Vec<RawSetting> {
+    let marker = |key, value: &str, role: Option<&str>, at: &Location| {
+        let at = SourceSpan { file: at.file.clone(), line: at.line, column: 1, width: 1 };
+        let mut marker = RawSetting::new(key, value.to_string(), at);
+        (marker.family, marker.only) = (Some("import"), role.map(String::from));
+        marker
+    };
+    let servers = inventory.servers.iter().filter_map(|server| {
         let assumed = server.basis.is_assumed().then_some(ASSUMED_SERVER);
         let key = server.stand_in.map(|_| STAND_IN).or(assumed)?;
-        let Location { file, line } = server.at.clone();
-        let at = SourceSpan { file, line, column: 1, width: 1 };
-        let mut marker = RawSetting::new(key, server.host.clone(), at);
-        (marker.family, marker.only) = (Some("import"), Some(server.role.to_string()));
-        Some(marker)
+        Some(marker(key, &server.host, Some(server.role), &server.at))
     });
-    markers.collect()
+    let ephemeral = inputs.containers.ephemeral.iter();
+    let ephemeral = ephemeral.map(|it| marker(EPHEMERAL_STORAGE, &it.label, Some(it.role), &it.at));
+    let scripted = inputs.scripted.iter().map(|it| marker(SET_BY_SCRIPT, it.key, None, &it.at));
+    servers.chain(ephemeral).chain(scripted).collect()
 }

@@ -8,6 +8,7 @@ mod facts;
 pub(crate) mod gaps;
 mod guesses;
 mod reconcile;
+mod unstarted;
 
 use std::fmt;
 

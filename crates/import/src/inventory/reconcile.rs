@@ -8,6 +8,7 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use super::correction::{Correction, RoleLine};
 use super::facts::{Facts, Installed, LockStore, Need, Reference, Server};
 use super::gaps::{self, Hosts};
+use super::unstarted::{self, Unstarted};
 use super::{Basis, Contradiction, Fact, Fate, Inventory, Location, SimulatedServer, StandIn};
 use crate::cluster::{ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
 use crate::containers::Container;
@@ -37,6 +38,7 @@ pub(crate) fn reconcile(draft: &mut Draft<'_>) -> Result<Inventory, SpannedError
     let primary = ledger.hosts_of(DATABASE).into_iter().next();
 
     ledger.mark_unconfirmed();
+    ledger.settle_unstarted(&correction);
     ledger.place_lock_store(&mut correction);
     for line in &correction.roles {
         ledger.correct(line)?;
@@ -101,10 +103,44 @@ impl Ledger<'_, '_> {
             }
         }
         for (role, name, reason) in doubts {
-            let hosts = self.facts.hosts.iter_mut().filter(|(host, _)| same_host(host, &name));
-            for server in hosts.flat_map(|(_, servers)| servers).filter(|it| it.role == role) {
-                server.basis = Basis::Assumed(reason);
+            self.assume(role, &name, reason);
+        }
+    }
+
+    /// Leaves out each worker that no container runs, and counts any other such server as assumed.
+    fn settle_unstarted(&mut self, correction: &Correction) {
+        const REASON: &str = "no container runs it";
+        let mut cited = BTreeSet::new();
+        for missing in unstarted::find(&self.facts, self.draft) {
+            let Unstarted { role, host, place, peer_at, is_worker } = missing;
+            let line = correction.roles.iter().find(|line| line.role == role);
+            let lists_host = |line: &RoleLine| match line.hosts.is_empty() {
+                true => self.of_role(role).count() <= line.count,
+                false => line.hosts.iter().any(|(own, _)| same_host(own, &host)),
+            };
+            // The user knows that it runs elsewhere.
+            if line.is_some_and(lists_host) {
+                continue;
             }
+            // One line may list a host for several roles.
+            if line.is_none() && cited.insert(place) {
+                let listed = (self.draft.locate(place), format!("puts a {role} server there"));
+                let sides = [(peer_at, format!("has no container for {host}")), listed];
+                self.inventory.contradictions.push(Contradiction { sides, is_checked: false });
+            }
+            if is_worker {
+                self.facts.extract(|own, server| own == host && server.role == role).for_each(drop);
+                self.record(Reference { role, host, place }, Fate::Excluded(REASON));
+            } else {
+                self.assume(role, &host, REASON);
+            }
+        }
+    }
+
+    fn assume(&mut self, role: &str, name: &str, reason: &'static str) {
+        let hosts = self.facts.hosts.iter_mut().filter(|(host, _)| same_host(host, name));
+        for server in hosts.flat_map(|(_, servers)| servers).filter(|it| it.role == role) {
+            server.basis = Basis::Assumed(reason);
         }
     }
 
@@ -414,7 +450,8 @@ impl Ledger<'_, '_> {
         let servers = self.facts.servers().map(|(host, server)| {
             let Server { role, basis, place, stand_in, .. } = *server;
             // Some containers reach the readers as bare host names, without a generated line.
-            let is_own = |it: &&Container| it.role == role && it.names[0] == *host;
+            let roles = [role, Container::UNKNOWN_ROLE];
+            let is_own = |it: &&Container| roles.contains(&it.role) && it.names[0] == *host;
             let mut own = containers.iter().filter(|_| place == SourcePos::default());
             let at = own.find(is_own).map_or_else(|| self.draft.locate(place), |it| it.at.clone());
             SimulatedServer {

@@ -9,6 +9,8 @@ use hadr_text::{WIDTH, plural, wrap};
 
 /// Leaves room for the other rows on a screen of 24 lines.
 const NOTE_LINES_MAX: usize = 11;
+/// Below the findings of `hadr check`.
+const NOTES_MAX: usize = 3;
 const LIST_WIDTH: usize = 160;
 
 /// Renders the summary. It fits one screen unless `is_verbose`, which lists everything.
@@ -61,6 +63,17 @@ fn cluster(inspection: &Inspection, import: &PathImport) -> Vec<String> {
         rows.push(row("missing", "DataNodes; add the workers file to simulate file data too"));
     }
     rows
+}
+
+/// The notes that follow the findings of `hadr check`. Only the first, unless `is_verbose`.
+pub fn notes(import: &PathImport, is_verbose: bool) -> Vec<String> {
+    let notes = &import.imported.notes;
+    // A count of one would take the line that the note needs.
+    if is_verbose || notes.len() <= NOTES_MAX + 1 {
+        return notes.iter().map(|note| format!("note: {note}")).collect();
+    }
+    let more = format!("{} more; use --verbose to list them", notes.len() - NOTES_MAX);
+    notes[..NOTES_MAX].iter().chain([&more]).map(|note| format!("note: {note}")).collect()
 }
 
 /// The rows that name the files used and skipped.

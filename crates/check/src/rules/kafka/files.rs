@@ -43,7 +43,9 @@ pub(super) fn find(design: &Design<'_>) -> Vec<Finding> {
                 continue;
             }
             let is_set = |key: &str| file.iter().any(|it| it.key == key);
-            found.extend(temporary(setting, is_set));
+            let is_stated =
+                |it: &Finding| it.wrote.is_some() || !design.may_be_scripted(LOG_DIRS[0]);
+            found.extend(temporary(setting, is_set).filter(is_stated));
             let name = setting.name.to_lowercase().replace(['_', '-'], ".");
             let is_meant =
                 |key: &&&str| is_near(&name, key) || key.strip_suffix(".ms") == Some(&name);

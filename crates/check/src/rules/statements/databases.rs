@@ -28,6 +28,20 @@ pub(super) const ASYNCHRONOUS: Rule = Rule {
     because: "a promoted replica lacks the transactions that it had not received; \
               semi-synchronous commits and Patroni's synchronous_mode wait for a replica",
 };
+pub(super) const EMBEDDED_DERBY: Rule = Rule {
+    id: "statements/embedded-derby",
+    severity: Severity::Warning,
+    title: "the Metastore's database is embedded Derby",
+    because: "embedded Derby keeps its files on one host, has no replica, and lets only one \
+              process open them at a time",
+};
+pub(super) const MANUAL_PROMOTION: Rule = Rule {
+    id: "statements/manual-promotion",
+    severity: Severity::Note,
+    title: "nothing in these files promotes a database replica",
+    because: "MySQL and MariaDB replication has no failover of its own; a manager such as \
+              Orchestrator adds it",
+};
 pub(super) const UNSYNCED_COMMITS: Rule = Rule {
     id: "statements/commits-not-synced",
     severity: Severity::Warning,
@@ -83,6 +97,7 @@ const TOLERATED_PAUSE: SimDuration = SimDuration::from_secs(5);
 const SEMI_SYNC: &str = "rpl_semi_sync_master_enabled";
 const SEMI_SYNC_TIMEOUT: &str = "rpl_semi_sync_master_timeout";
 const READ_ONLY: &str = "read_only";
+const SERVER_ID: &str = "server_id";
 
 fn is_semi_sync(design: &Design<'_>, primary: &ProcessSpec) -> bool {
     ["ON", "1"].contains(&design.effective_value(primary, SEMI_SYNC).text.as_str())
@@ -93,7 +108,11 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
     let primary = databases.next()?;
     let effective = design.effective_value(primary, SEMI_SYNC);
     let replica = databases.next().filter(|_| !is_semi_sync(design, primary))?;
-    let finding = Finding::about(&ASYNCHRONOUS, design.source_of(&effective)).explain(
+    let finding = match design.source_of(&effective) {
+        None => Finding::missing(&ASYNCHRONOUS, design.first_of(&[SERVER_ID])),
+        setting => Finding::about(&ASYNCHRONOUS, setting),
+    };
+    let finding = finding.explain(
         "If the primary fails and a replica is promoted, the latest transactions are lost, \
          although their commits were acknowledged.",
         format!(
@@ -105,6 +124,36 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
         format!("config.mysql.{SEMI_SYNC}=ON"),
         format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
     ])))
+}
+
+/// Hive's default is Derby too, but a file without the URL may be a client's.
+pub(super) fn embedded_derby(design: &Design<'_>) -> Option<Finding> {
+    let url = design.first_of(&[DATABASE_URL])?;
+    // With two slashes, the URL names Derby's network server.
+    url.value.trim().strip_prefix("jdbc:derby:").filter(|rest| !rest.starts_with("//"))?;
+    Some(Finding::about(&EMBEDDED_DERBY, Some(url)).explain(
+        "While one Metastore or Hive client has the database open, no other can use it. If that \
+         host's disk is lost, so are all table definitions.",
+        format!(
+            "{DATABASE_URL} = jdbc:postgresql://DATABASE/hive?socketTimeout=60\n(Move the tables \
+             to a PostgreSQL or MySQL server with a replica, and set the JDBC driver to match.)"
+        ),
+    ))
+}
+
+/// Applies only to servers with files of their own. A JDBC URL may lead to a managed service.
+pub(super) fn manual_promotion(design: &Design<'_>) -> Option<Finding> {
+    let id = design.first_of(&[SERVER_ID]).filter(|_| design.origin == Origin::Upstream)?;
+    replicated(design).filter(|server| !design.is_assumed(server)).nth(1)?;
+    let has_failover =
+        design.of_role("database-manager").next().is_some() || design.first_of(&GROUPS).is_some();
+    (!has_failover).then(|| {
+        Finding::missing(&MANUAL_PROMOTION, Some(id)).explain(
+            "If the primary fails, writes stop until an operator promotes a replica and directs \
+             the clients to it.",
+            "Run a failover manager such as Orchestrator, and pass its configuration too.",
+        )
+    })
 }
 
 /// The model always syncs both logs, so only the files can show this.

@@ -76,7 +76,9 @@ pub(super) const FAMILY: Family = Family {
         &ONE_METASTORE,
         &ONE_DATABASE,
         &LONG_CLIENT_TIMEOUT,
+        &databases::EMBEDDED_DERBY,
         &databases::ASYNCHRONOUS,
+        &databases::MANUAL_PROMOTION,
         &databases::UNSYNCED_COMMITS,
         &ONE_CATALOGD,
         &ONE_STATESTORED,
@@ -153,6 +155,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         found.extend(
             [
                 databases::asynchronous,
+                databases::manual_promotion,
                 databases::short_semi_sync_timeout,
                 databases::writable_after_restart,
             ]
@@ -171,6 +174,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(endpoints::dns_cached_forever(design));
     if uses_database {
         found.extend(databases::no_read_timeout(design));
+        found.extend(databases::embedded_derby(design));
         found.extend(databases::no_backup(design));
         found.extend(databases::broken_sessions(design));
         found.extend(databases::unsynced_commits(design));

@@ -3,10 +3,11 @@
 use std::rc::Rc;
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_scenario::syntax::source::resolve_path;
 
 use super::interpolation::{Interpolator, read_env_file};
 use crate::containers::document::Node;
-use crate::containers::loader::Text;
+use crate::containers::loader::{Text, normalise};
 use crate::containers::origins::Place;
 use crate::containers::service::{
     CONFIGURATION_FILES, Platform, Service, Value, plain_name, replica_count, split_words,
@@ -248,6 +249,7 @@ impl Definition<'_> {
         place: &Place,
     ) -> Result<(), Diagnostic> {
         let (loader, name) = (self.interpolator.loader, file_name(target.trim_end_matches('/')));
+        service.mounts.push(normalise(&resolve_path(&place.file, source)));
         if CONFIGURATION_FILES.contains(&name) {
             let missing = || place.error(format!("cannot read the mounted {name}"), COPY_FILE);
             service

@@ -125,7 +125,7 @@ pub(super) fn add(found: &[(&Service, &str)], output: &mut Output<'_>) -> Result
         output.add_target(FILES[0], service, Form::Plain);
         output.add_containers("elasticsearch", service);
         output.check_script(service);
-        output.check_storage(service, shared.text("path.data"));
+        output.check_storage("elasticsearch", service, shared.text("path.data"));
         if !is_known(service) {
             super::note_unknown_image(service, output);
         }

@@ -327,7 +327,14 @@ fn add_hdfs(mut hdfs: System<'_>, output: &mut Output<'_>) -> Result<(), Diagnos
         (Role::JournalNode, "dfs.journalnode.edits.dir", ""),
     ] {
         for service in Vec::from_iter(hdfs.with_role(role)) {
-            output.check_storage(service, hdfs.effective.text(key));
+            let own = variables::settings_of(service, HDFS);
+            let folders = own.get(key).map_or(hdfs.effective.text(key), |folders| &folders.text);
+            // Each of a NameNode's folders holds a whole copy.
+            let has_copy =
+                role == Role::NameNode && folders.split(',').any(|it| !service.loses(it));
+            if let Some(name) = role.counted_as().filter(|_| !has_copy) {
+                output.check_storage(name, service, folders);
+            }
             if variables::style_of(service) == Some(Style::BigDataEurope) && !folder.is_empty() {
                 hdfs.set_default(HDFS, key, folder, service);
             }

@@ -183,7 +183,7 @@ pub(super) fn add(found: &[(&Service, Image)], output: &mut Output<'_>) -> Resul
         );
         output.check_script(service);
         let folders = shared.get("log.dirs").or(shared.get("log.dir"));
-        output.check_storage(service, folders.map_or("", |folders| &folders.text));
+        output.check_storage("kafka-broker", service, folders.map_or("", |folders| &folders.text));
         if let Some(voters) = shared.get(VOTERS).filter(|list| !list.is_unresolved) {
             super::check_quorum("kafka-controller", &[voters], output)?;
         }

@@ -112,7 +112,11 @@ pub(super) fn add(found: &[(&Service, Image)], output: &mut Output<'_>) -> Resul
         output.add_target(FILE, service, form);
         output.add_containers("zookeeper", service);
         output.check_script(service);
-        output.check_storage(service, shared.text("dataDir"));
+        // An unknown image need not have the default folder, which is cited as the service's line.
+        let is_certain =
+            |it: &&Value| zookeeper_variables::is_known(service) || it.place != service.place;
+        let folder = shared.get("dataDir").filter(is_certain);
+        output.check_storage("zookeeper", service, folder.map_or("", |folder| &folder.text));
         if !zookeeper_variables::is_known(service) {
             super::note_unknown_image(service, output);
         }

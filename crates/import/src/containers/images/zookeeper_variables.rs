@@ -116,6 +116,16 @@ pub(super) fn is_known(service: &Service) -> bool {
 pub(super) fn image_of(service: &Service) -> Option<Image> {
     let images = [Image::Official, Image::Bitnami, Image::Confluent];
     let by_id = images.into_iter().find(|image| service.variable(image.id_variable()).is_some());
+    // A pod derives its ID from its name. Only a server's list has two ports for each host.
+    let by_list = images.into_iter().find(|image| {
+        service.variable(image.servers_variable()).is_some_and(|list| {
+            let mut entries = list.text.split([' ', '\n', ',', ';']);
+            let has_peer_ports = entries.any(|entry| {
+                entry.split(':').skip(1).filter(|port| port.parse::<u16>().is_ok()).count() >= 2
+            });
+            has_peer_ports && (*image == Image::Official) == list.text.contains('=')
+        })
+    });
     // Kafka's own folder has a sample file, and clients mount a server's file to find it.
     let is_named = [&service.image, &service.name]
         .iter()
@@ -123,7 +133,7 @@ pub(super) fn image_of(service: &Service) -> Option<Image> {
     let has_file = service.file(&FILES).is_some_and(|it| crate::signatures::zookeeper(&it.text));
     let by_file = (has_file && is_named).then_some(Image::Official);
     let is_client = service.runs(&["zkCli", "zookeeper-shell"]) && !service.runs(&["zkServer"]);
-    known_image(service).or(by_id).or(by_file).filter(|_| !is_client)
+    known_image(service).or(by_id).or(by_file).or(by_list).filter(|_| !is_client)
 }
 
 fn add_servers(list: &Value, image: Image, settings: &mut Settings) -> Result<(), Diagnostic> {

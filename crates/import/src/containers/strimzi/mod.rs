@@ -96,7 +96,7 @@ fn pods(
     spec: &Node,
     stem: &str,
     first: usize,
-    label: &str,
+    (role, label): (&'static str, &str),
     output: &mut Output<'_>,
 ) -> Result<Vec<String>, Diagnostic> {
     let missing = || {
@@ -110,7 +110,7 @@ fn pods(
     output.loader.charge(numbers.len() * 1_024, &count.place)?;
     let volumes = spec.items_at(&["storage", "volumes"]).iter().chain(spec.get("storage"));
     for volume in volumes.filter(|volume| volume.text_at(&["type"]) == "ephemeral") {
-        output.note_ephemeral(&volume.place, label);
+        output.note_ephemeral(role, &volume.place, label);
     }
     Ok(numbers.map(|number| format!("{}-{number}", plain_name(stem).to_lowercase())).collect())
 }
@@ -121,7 +121,13 @@ fn add_zookeeper(
     spec: &Node,
     output: &mut Output<'_>,
 ) -> Result<Value, Diagnostic> {
-    let hosts = pods(spec, &format!("{}-zookeeper", cluster.name), 0, &cluster.label(), output)?;
+    let hosts = pods(
+        spec,
+        &format!("{}-zookeeper", cluster.name),
+        0,
+        ("zookeeper", &cluster.label()),
+        output,
+    )?;
     let (mut settings, place) = (applied_config(spec, output)?, &spec.place);
     for (key, value) in [
         ("dataDir", "/var/lib/zookeeper/data"),
@@ -180,8 +186,13 @@ fn servers(
     for (name, label, group) in groups {
         let place = &group.get("replicas").unwrap_or(group).place;
         let roles = Vec::from_iter(group.items_at(&["roles"]).iter().filter_map(Node::text));
-        for host in pods(group, &format!("{}-{name}", cluster.name), servers.len(), &label, output)?
-        {
+        for host in pods(
+            group,
+            &format!("{}-{name}", cluster.name),
+            servers.len(),
+            ("kafka-broker", &label),
+            output,
+        )? {
             let (mut settings, id) = (Settings::default(), servers.len());
             settings.set_default("node.id", &id.to_string(), place);
             settings.set_default(ADVERTISED, &format!("PLAINTEXT://{host}:9092"), place);

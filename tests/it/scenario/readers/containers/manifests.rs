@@ -43,7 +43,15 @@ fn workloads_give_the_replicas() {
     assert_eq!(hosts(&checked, "kafka-broker"), [0, 1, 2, 3, 4].map(|it| format!("kafka-{it}")));
     assert_eq!(hosts(&checked, "zookeeper"), ["zk-0", "zk-1", "zk-2"]);
     assert_eq!(hosts(&checked, "elasticsearch"), ["search-0", "search-1", "search-2"]);
-    assert_eq!(checked.rules(), ["kafka/no-spare-replica", "elasticsearch/bootstrap-setting"]);
+    assert_eq!(
+        checked.rules(),
+        [
+            "kafka/no-spare-replica",
+            "disks/ephemeral-storage",
+            "disks/ephemeral-storage",
+            "elasticsearch/bootstrap-setting"
+        ]
+    );
     assert_eq!(checked.location("kafka/no-spare-replica"), line_of("chart.yaml", CHART, "insync"));
     assert_eq!(
         checked.unassessed(),

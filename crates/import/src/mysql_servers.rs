@@ -1,0 +1,103 @@
+//! Tells MySQL servers apart by `server_id`, which differs between the servers that replicate.
+
+use std::collections::BTreeMap;
+
+use hadr_scenario::syntax::diagnostic::SourcePos;
+
+use crate::cluster::{Cluster, ImportedProcess};
+use crate::display::file_name;
+use crate::hive::DATABASE;
+use crate::hosts::HostTable;
+use crate::importer::Draft;
+use crate::options::{Line, parse_bool};
+
+const READ_ONLY: &str = "read_only";
+
+pub(crate) struct MysqlServer {
+    id: u32,
+    /// The container that mounts its file or has its ID as an argument.
+    container: Option<String>,
+    /// The line of its ID. `None` if only the container's command has it.
+    place: Option<SourcePos>,
+    is_read_only: bool,
+}
+
+fn folder_of(path: &str) -> &str {
+    &path[..path.len() - file_name(path).len()]
+}
+
+/// Whether a server that reads `base` also reads `path`, as it does `conf.d/id.cnf`.
+fn is_included_by(path: &str, base: &str) -> bool {
+    let subfolder = folder_of(path).strip_prefix(folder_of(base));
+    subfolder.is_some_and(|it| it.ends_with(".d/") && it.matches('/').count() == 1)
+}
+
+/// The servers, the primary first. Empty unless there are several.
+pub(crate) fn find(lines: &[Line], draft: &Draft<'_>) -> Vec<MysqlServer> {
+    let ids = lines.iter().filter(|line| line.key == "server_id");
+    let by_file = BTreeMap::from_iter(ids.filter_map(|line| {
+        Some((draft.sources.name(line.place.source), (line.value.parse().ok()?, line.place)))
+    }));
+    let containers = &draft.inputs.containers.containers;
+    let mut servers: BTreeMap<u32, MysqlServer> = BTreeMap::new();
+    for (path, &(id, place)) in &by_file {
+        if by_file.keys().any(|other| is_included_by(other, path)) {
+            continue;
+        }
+        // A container that mounts the files of several servers is a tool.
+        let owner = containers.iter().find(|container| {
+            let mut others = by_file.iter().filter(|(_, (other, _))| *other != id);
+            container.mounts(path) && !others.any(|(other, _)| container.mounts(other))
+        });
+        // An argument overrides the file.
+        let id = owner.and_then(|container| container.server_id).unwrap_or(id);
+        let switch =
+            lines.iter().rfind(|it| it.key == READ_ONLY && it.place.source == place.source);
+        let is_read_only = switch.is_some_and(|it| parse_bool("mysql", &it.value) == Some(true));
+        let container = owner.map(|container| container.names[0].clone());
+        if container.is_some() || !servers.contains_key(&id) {
+            servers.insert(id, MysqlServer { id, container, place: Some(place), is_read_only });
+        }
+    }
+    for (id, container) in containers.iter().filter_map(|it| Some((it.server_id?, it))) {
+        let new = MysqlServer { id, container: None, place: None, is_read_only: false };
+        servers.entry(id).or_insert(new).container = Some(container.names[0].clone());
+    }
+    let mut servers = Vec::from_iter(servers.into_values());
+    // Beside several containers, a file that none of them uses is a sample.
+    if 1 < servers.iter().filter(|server| server.container.is_some()).count() {
+        servers.retain(|server| server.container.is_some());
+    }
+    servers.sort_by_key(|server| server.is_read_only);
+    if servers.len() < 2 { Vec::new() } else { servers }
+}
+
+/// States the servers that no JDBC URL or load balancer has named.
+pub(crate) fn add(
+    servers: &[MysqlServer],
+    lines: &mut [Line],
+    cluster: &mut Cluster,
+    table: &HostTable,
+) {
+    let host_of = |server: &MysqlServer| server.container.as_ref().map(|name| table.name(name));
+    let is_known = |it: &MysqlServer| host_of(it).is_some_and(|host| cluster.runs(DATABASE, &host));
+    let others = Vec::from_iter(servers.iter().filter(|server| !is_known(server)));
+    // A host that matches no container is another name of one of these servers.
+    let named = cluster.count(DATABASE);
+    let aliases = named.saturating_sub(servers.len() - others.len());
+    for server in others.iter().skip(aliases) {
+        let (process, place) = (ImportedProcess::new(DATABASE), server.place.unwrap_or_default());
+        match host_of(server) {
+            Some(host) => cluster.facts.state(&host, process, place),
+            None => cluster.facts.state_unnamed(&format!("mysql-{}", server.id), process, place),
+        }
+    }
+    let Some(primary) = servers.first().filter(|_| named == 0) else { return };
+    let note = format!("assuming the server with ID {} is the primary of the others", primary.id);
+    cluster.note(primary.place.unwrap_or_default(), &note);
+    // A replica's switch says nothing about the primary after its restart.
+    for line in lines.iter_mut().filter(|line| line.key == READ_ONLY) {
+        let is_own = |it: &MysqlServer| it.place.is_some_and(|at| at.source == line.place.source);
+        line.only = servers.iter().position(is_own).map(|index| format!("db{}", index + 1));
+    }
+}

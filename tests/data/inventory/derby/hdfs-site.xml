@@ -1,0 +1,13 @@
+<configuration>
+<property><name>dfs.nameservices</name><value>c</value></property>
+<property><name>dfs.ha.namenodes.c</name><value>a,b</value></property>
+<property><name>dfs.namenode.rpc-address.c.a</name><value>m1:8020</value></property>
+<property><name>dfs.namenode.rpc-address.c.b</name><value>m2:8020</value></property>
+<property><name>dfs.namenode.shared.edits.dir</name><value>qjournal://m1:8485;m2:8485;m3:8485/c</value></property>
+<property><name>dfs.ha.automatic-failover.enabled</name><value>true</value></property>
+<property><name>dfs.ha.fencing.methods</name><value>shell(/bin/true)</value></property>
+<property><name>dfs.client.failover.proxy.provider.c</name><value>org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider</value></property>
+<property><name>dfs.namenode.name.dir</name><value>/d/n</value></property>
+<property><name>dfs.datanode.data.dir</name><value>/d/d</value></property>
+<property><name>dfs.journalnode.edits.dir</name><value>/d/j</value></property>
+</configuration>
