@@ -10,6 +10,7 @@ use hadr_campaign::assessment::Targets;
 use hadr_campaign::recovery::{FigureKind, Seconds};
 use hadr_check::{CheckReport, Severity};
 
+use super::causes::{MissingSpare, causes, missing_spare};
 use super::changes::{Change, candidates, without_overridden};
 use super::cluster::Cluster;
 use super::containers;
@@ -40,7 +41,11 @@ pub struct Advice {
     pub trades: Vec<String>,
     /// What else the changes make worse.
     pub side_effects: Vec<String>,
-    /// The rules of the critical findings that remain after the changes.
+    /// The rules that explain the worst failures, the worst first.
+    pub causes: Vec<&'static str>,
+    /// Set if only more servers shorten the longest outage that remains.
+    pub missing_spare: Option<MissingSpare>,
+    /// The rules of the critical findings and the causes that remain after the changes.
     pub unfixed: Vec<&'static str>,
     /// The changes that were left out, because of what they make less safe.
     pub withheld: Vec<(Change, String)>,
@@ -74,10 +79,12 @@ impl Search<'_> {
     ) -> Result<Advice, Error> {
         let open = Vec::from_iter((0..before.len()).filter(|at| self.is_open(&before[*at])));
         let mut advice = Advice { search_seeds: self.seeds(), ..Advice::default() };
+        advice.causes = causes(risks, self.failures, before, &self.cluster.broken_services);
         let [usual, tight] =
             [false, open.iter().any(|at| self.targets.rto(before[*at].class).is_some())].map(
                 |may_be_tight| {
-                    let mut changes = candidates(&self.cluster.design(), risks, may_be_tight);
+                    let mut changes =
+                        candidates(&self.cluster.design(), risks, &advice.causes, may_be_tight);
                     changes.retain(|change| {
                         change.fixes.is_some()
                             || open.iter().any(|at| concerns(change, &before[*at]))
@@ -90,8 +97,13 @@ impl Search<'_> {
         let revision = self.confirm(found, before, &mut advice)?;
 
         let remaining = revision.as_ref().map_or(risks, |revision| &revision.inspection.report);
-        let critical = remaining.findings.iter().filter(|it| it.rule.severity == Severity::Lethal);
-        advice.unfixed = critical.map(|finding| finding.rule.id).collect();
+        let rules = remaining.findings.iter().map(|finding| finding.rule);
+        let urgent =
+            rules.filter(|it| it.severity == Severity::Lethal || advice.causes.contains(&it.id));
+        advice.unfixed = urgent.map(|rule| rule.id).collect();
+        let outcomes = if advice.after.is_empty() { &*before } else { &advice.after };
+        advice.missing_spare =
+            missing_spare(&self.cluster.design(), remaining, self.failures, outcomes);
         let Some(revision) = revision else { return Ok(advice) };
 
         let outcomes = [&*before, &advice.after];
@@ -132,11 +144,15 @@ impl Search<'_> {
                 continue;
             }
             let is_known = |id| count(original, id) != 0;
+            let fixes_critical = original.findings.iter().any(|finding| {
+                Some(finding.rule.id) == change.fixes && finding.rule.severity == Severity::Lethal
+            });
             let mut added = revision.added_risks(&report).into_iter();
             let refused = added.find(|rule| {
-                let is_traded = rule.severity != Severity::Lethal && self.targets.are_set();
+                let has_reason = self.targets.are_set() || change.fixes.is_some();
+                let is_traded = rule.severity != Severity::Lethal && has_reason;
                 // The fix of a critical risk is never withheld. What it adds is shown as a trade.
-                !(is_known(rule.id) || is_traded || change.fixes.is_some())
+                !(is_known(rule.id) || is_traded || fixes_critical)
             });
             match refused {
                 Some(rule) => withheld.push((change, new_risk(rule))),

@@ -42,7 +42,8 @@ pub struct Change {
     pub edits: Vec<Edit>,
     pub effect: String,
     pub caution: Option<&'static str>,
-    /// The ID of the critical finding that it fixes. Such a change is kept whatever its RTO.
+    /// The ID of the finding that it fixes, if that is critical or explains one of the worst
+    /// failures. Such a change is kept whatever its RTO.
     pub fixes: Option<&'static str>,
     /// The role whose failure it concerns, or `None` for any.
     #[serde(skip)]
@@ -55,13 +56,23 @@ pub(crate) fn overrides(changes: &[Change]) -> Vec<String> {
     changes.iter().flat_map(|change| &change.edits).flat_map(|edit| edit.sets.clone()).collect()
 }
 
+/// Orders the fixes of `causes` first, then those of other critical findings, and then the rest.
+pub fn urgency(fixes: Option<&str>, causes: &[&str]) -> (usize, bool) {
+    let rank = causes.iter().position(|cause| Some(*cause) == fixes);
+    (rank.unwrap_or(causes.len()), fixes.is_none())
+}
+
 /// The changes to search. A later one overrides an earlier one.
 pub(crate) fn candidates(
     design: &Design<'_>,
     risks: &CheckReport,
+    causes: &[&str],
     may_be_tight: bool,
 ) -> Vec<Change> {
-    let mut changes = Vec::from_iter(risks.findings.iter().filter_map(|risk| fix(design, risk)));
+    let fixes =
+        risks.findings.iter().filter_map(|it| fix(design, it, causes.contains(&it.rule.id)));
+    let mut changes = Vec::from_iter(fixes);
+    changes.sort_by_key(|change| urgency(change.fixes, causes));
     let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
     // More frequent failovers would corrupt an unfenced edits directory more often.
     let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();

@@ -21,10 +21,11 @@ const OFFSETS_FACTOR: &str = "offsets.topic.replication.factor";
 const INTERNAL_TOPICS: [&str; 2] = [OFFSETS_FACTOR, "transaction.state.log.replication.factor"];
 const REPLICAS: usize = 3;
 
-/// The fix of a finding, if it can be pasted as it is. A critical one needs no simulation.
-pub(crate) fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
-    let is_critical = finding.rule.severity == Severity::Lethal;
-    let simulated = finding.drill.as_ref().filter(|_| is_critical || finding.proof.is_some());
+/// The fix of a finding, if it can be pasted as it is. One that is critical, or that `is_cause` of
+/// one of the worst failures, needs no simulation of its own.
+pub(crate) fn fix(design: &Design<'_>, finding: &Finding, is_cause: bool) -> Option<Change> {
+    let is_urgent = is_cause || finding.rule.severity == Severity::Lethal;
+    let simulated = finding.drill.as_ref().filter(|_| is_urgent || finding.proof.is_some());
     let sets = simulated.and_then(|it| it.advice.as_ref().filter(|_| it.control.is_none()));
     let (mut edits, caution) = match sets {
         Some(sets) => edits_of(design, sets)?,
@@ -40,8 +41,8 @@ pub(crate) fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
         tunings().flat_map(|tuning| tuning.keys).any(|(key, ..)| edit.key.contains(key))
     };
     let effect = format!("fixes the risk that {}", finding.rule.title);
-    let fixes = is_critical.then_some(finding.rule.id);
-    let is_useful = edits.iter().any(|edit| is_critical || !is_tuned(edit));
+    let fixes = is_urgent.then_some(finding.rule.id);
+    let is_useful = edits.iter().any(|edit| is_urgent || !is_tuned(edit));
     is_useful.then_some(Change { edits, effect, caution, fixes, role: None, pauses: &[] })
 }
 
@@ -106,8 +107,10 @@ fn more_replicas(design: &Design<'_>, finding: &Finding) -> Option<Vec<Edit>> {
     if finding.rule.id == "disks/one-replica" {
         let namenode = design.of_role("namenode").next()?;
         let now = design.effective_value(namenode, "dfs.replication");
-        let has_hosts = REPLICAS <= design.of_role("datanode").count();
-        return edit(design, &now, &REPLICAS.to_string()).filter(|_| has_hosts).map(|it| vec![it]);
+        let replicas = REPLICAS.min(design.of_role("datanode").count());
+        return edit(design, &now, &replicas.to_string())
+            .filter(|_| 1 < replicas)
+            .map(|it| vec![it]);
     }
     let is_internal = INTERNAL_TOPICS.into_iter().any(is_about);
     is_internal.then(|| internal_topics(design))

@@ -1,6 +1,7 @@
 //! Assesses one cluster: its dependencies, risks, recovery figures, improvements and DR options.
 
 pub(crate) mod advice;
+pub(crate) mod causes;
 pub mod changes;
 mod cluster;
 pub mod cluster_settings;

@@ -149,7 +149,7 @@ mod tests {
         let cluster = Cluster::new(&inspection, &registry).unwrap();
         let design = cluster.design();
 
-        let mut changes = candidates(&design, &inspection.report, true);
+        let mut changes = candidates(&design, &inspection.report, &[], true);
         let kdc = design.of_role("kdc").next().unwrap();
         let timeout = edit(&design, &design.effective_value(kdc, "kdc_timeout"), "3000").unwrap();
         changes.push(Change { edits: vec![timeout], ..changes[0].clone() });

@@ -64,7 +64,9 @@ fn timeouts_are_shortened_only_as_upstream_allows_and_with_their_price() {
 fn the_change_comes_first_and_each_host_has_one_row() {
     let (_, screen, _) = assess("worst-row", "--rto 9d");
     let at = |part| screen.find(part).unwrap_or_else(|| panic!("no {part} in {screen}"));
-    assert!(at("1. conf/hdfs-site.xml:12: Set dfs.ha.fencing.methods") < at("Failure Recovery"));
+    assert!(
+        at("in conf/ 1. hdfs-site.xml:12: Set dfs.ha.fencing.methods") < at("Failure Recovery")
+    );
     let table = &screen[at("Data loss Target")..at("Each failure was")];
     assert!(table.starts_with("Data loss Target m2 (NameNode) loses power operator"), "{table}");
     assert_eq!(table.matches("m2 (").count(), 1, "{table}");
@@ -155,4 +157,55 @@ fn the_headline_agrees_with_the_rest_of_the_screen() {
     let screen = words("patroni-etcd");
     assert!(screen.contains("are lost if pg1") && screen.contains(" h some "), "{screen}");
     assert!(screen.contains("Read: 2 databases, 1 etcd member, on"), "{screen}");
+}
+
+/// The text of the first step under "What to change".
+fn first_step(screen: &str) -> &str {
+    let (_, steps) = screen.split_once(" 1. ").expect(screen);
+    steps.split(" 2. ").next().unwrap()
+}
+
+#[test]
+fn the_fix_of_the_worst_failure_comes_first() {
+    let (_, screen, result) = assess("rf1", "");
+    assert!(first_step(&screen).contains("Set dfs.replication to 2"), "{screen}");
+    assert_eq!(edited_keys(&result)[0], "dfs.replication");
+
+    for (name, fix) in [
+        ("async-patroni", "synchronous_mode = true"),
+        ("mysql-three", "Orchestrator"),
+        ("derby", "embedded Derby"),
+    ] {
+        let (_, screen, _) = assess(name, "");
+        assert!(first_step(&screen).contains(fix), "{screen}");
+    }
+}
+
+#[test]
+fn says_if_only_more_servers_help() {
+    let (_, screen, _) = assess_files(&with(&fixture("rf1"), &[("workers", "w1")]), "");
+    assert!(first_step(&screen).contains("Add two DataNodes first"), "{screen}");
+    let (_, screen, _) = assess("patroni-etcd", "");
+    assert!(screen.contains("because it runs the only etcd member"), "{screen}");
+}
+
+#[test]
+fn an_assessment_without_figures_rules_out_no_single_point() {
+    let (status, screen, _) = assess("dockerfile-as-config", "");
+    assert!(status == 3 && screen.starts_with("No failure could be measured"), "{screen}");
+    assert!(!screen.contains("no single point"), "{screen}");
+    assert!(!assess("derby", "").1.contains("no single point"));
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn page_shows_the_fixes_by_hand_before_the_tuning() {
+    let (folder, files) = (Folder::new(), fixture("derby"));
+    files.0.keys().for_each(|name| drop(folder.file(&format!("conf/{name}"), &text(&files, name))));
+    folder.run("assess conf --runs 1 --out out");
+    let script = "const page = document.documentElement;
+        return { first: text('#changes article'), fits: page.scrollWidth <= page.clientWidth };";
+    let page = crate::browser::probe(&folder.read("out/report.html"), script);
+    assert!(page["first"].as_str().is_some_and(|it| it.contains("embedded Derby")), "{page}");
+    assert_eq!(page["fits"], true);
 }

@@ -105,7 +105,8 @@ fn findings(assessment: &ClusterAssessment<'_>) -> String {
     let critical = counted(count(Severity::Lethal), "critical risk", "critical risks");
     let warnings = counted(count(Severity::Warning), "warning", "warnings");
     let points = Vec::from_iter(impacts.iter().filter(|impact| impact.is_single_point()));
-    if points.is_empty() && outcomes.iter().any(Outcome::needs_operator) {
+    let is_unmeasured = wording::is_unmeasured(assessment);
+    if points.is_empty() && (is_unmeasured || outcomes.iter().any(Outcome::needs_operator)) {
         return format!("Found {critical} and {warnings}.");
     }
     let number = counted(points.len(), "single point of failure", "single points of failure");

@@ -1,12 +1,12 @@
-//! Lists what the fragments leave out: critical risks to fix by hand, and trades.
+//! Lists what the fragments leave out: risks to fix by hand, and trades.
 
 use hadr_assess::ClusterAssessment;
-use hadr_check::Severity;
+use hadr_assess::changes::urgency;
 use serde::Serialize;
 
 use super::wording::location;
 
-/// The fix of a critical risk that remains after the fragments are pasted.
+/// The fix of a critical risk, or of a cause of the worst failures, that the fragments lack.
 #[derive(Serialize)]
 pub(super) struct ManualFix<'a> {
     pub(super) id: &'static str,
@@ -25,9 +25,7 @@ pub(super) struct Withheld<'a> {
 
 pub(super) fn manual_fixes<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<ManualFix<'a>> {
     let advice = &assessment.advice;
-    let open = assessment.risks.findings.iter().filter(|finding| {
-        finding.rule.severity == Severity::Lethal && advice.unfixed.contains(&finding.rule.id)
-    });
+    let open = assessment.risks.findings.iter().filter(|it| advice.unfixed.contains(&it.rule.id));
     let mut fixes: Vec<ManualFix<'_>> = Vec::new();
     for finding in open {
         let (id, title, fix) = (finding.rule.id, finding.rule.title, &*finding.instead);
@@ -40,7 +38,19 @@ pub(super) fn manual_fixes<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Man
             }
         }
     }
+    fixes.sort_by_key(|fix| urgency(Some(fix.id), &advice.causes));
     fixes
+}
+
+/// Says so if only more servers help.
+pub(super) fn missing_spare(assessment: &ClusterAssessment<'_>) -> Option<String> {
+    let spare = assessment.advice.missing_spare.as_ref()?;
+    Some(format!(
+        "No setting helps if {} is lost, because it runs the only {}. Add more such servers on \
+         other hosts.",
+        spare.host,
+        spare.roles.join(" and the only ")
+    ))
 }
 
 pub(super) fn withheld<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Withheld<'a>> {

@@ -63,6 +63,7 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
         "trades": advice.trades,
         "rollout": advice.rollout,
         "manual_fixes": leftovers::manual_fixes(assessment),
+        "missing_spare": leftovers::missing_spare(assessment),
         "withheld": leftovers::withheld(assessment),
         "fragments": advice.fragments,
         "dr": assessment.dr.as_ref().map(designs),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use hadr_assess::ClusterAssessment;
-use hadr_assess::changes::{Change, Edit};
+use hadr_assess::changes::{Change, Edit, urgency};
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::recovery::Figure;
 use hadr_check::Severity;
@@ -69,6 +69,14 @@ fn common_folder(changes: &[Change]) -> String {
     let folders = Vec::from_iter(paths.map(|path| path.rfind('/').map_or("", |at| &path[..=at])));
     let is_shared = 2 < folders.len() && folders.iter().all(|folder| *folder == folders[0]);
     if is_shared { folders[0].to_string() } else { String::new() }
+}
+
+/// Joins the lines of a fix, with a comma between its settings.
+fn on_one_line(fix: &str) -> String {
+    let lines = Vec::from_iter(fix.lines().map(str::trim));
+    let is_setting = |line: &str| line.split_whitespace().nth(1) == Some("=");
+    let groups = lines.chunk_by(|one, next| is_setting(one) && is_setting(next));
+    Vec::from_iter(groups.map(|settings| settings.join(", "))).join(" ")
 }
 
 fn recovery(outcome: &Outcome) -> String {
@@ -189,19 +197,25 @@ impl Screen<'_> {
         });
         let manual = leftovers::manual_fixes(assessment);
         let mut steps = Vec::from_iter(manual.iter().map(|fix| {
-            let lines = Vec::from_iter(fix.fix.lines().map(str::trim)).join(" ");
+            let lines = on_one_line(fix.fix);
             let place = wording::some(&fix.places, 1);
-            (true, format!("{place}: {}. Fix it by hand: {lines}", capitalised(fix.title)))
+            (Some(fix.id), format!("{place}: {}. Fix it by hand: {lines}", capitalised(fix.title)))
         }));
         let is_short = advice.changes.len() <= CAUTIONS_MAX;
         steps.extend(advice.changes.iter().map(|change| {
-            let is_critical = change.fixes.is_some();
-            (is_critical, self.instruction(change, is_short || is_critical))
+            (change.fixes, self.instruction(change, is_short || change.fixes.is_some()))
         }));
         let has_more = |it: &Change| !is_short && it.fixes.is_none() && it.caution.is_some();
-        steps.sort_by_key(|(is_critical, _)| !is_critical);
-        for (number, (is_critical, text)) in (1..).zip(&steps) {
-            self.wrap(is_critical.then_some(Ink::Bad), &format!("{number:3}. "), text);
+        steps.sort_by_key(|(fixes, _)| urgency(*fixes, &advice.causes));
+        let steps = steps.into_iter().map(|(fixes, text)| (fixes.is_some(), text));
+        let mut steps = Vec::from_iter(steps);
+        // More servers follow the fixes, which make the present ones work, and precede the tuning.
+        let fix_count = steps.iter().filter(|(is_urgent, _)| *is_urgent).count();
+        if let Some(text) = leftovers::missing_spare(assessment) {
+            steps.insert(fix_count, (true, text));
+        }
+        for (number, (is_urgent, text)) in (1..).zip(&steps) {
+            self.wrap(is_urgent.then_some(Ink::Bad), &format!("{number:3}. "), text);
         }
 
         let mut remarks = Vec::new();
@@ -308,7 +322,9 @@ impl Screen<'_> {
         let is_fixed = |title| edits.clone().any(|change| change.effect.ends_with(title));
         let mut warnings = mistakes(&assessment.risks.findings);
         warnings.retain(|it| {
-            it.finding.rule.severity == Severity::Warning && !is_fixed(it.finding.rule.title)
+            let rule = it.finding.rule;
+            let is_step = is_fixed(rule.title) || assessment.advice.unfixed.contains(&rule.id);
+            rule.severity == Severity::Warning && !is_step
         });
         let points = wording::single_points(assessment, 3);
         if warnings.is_empty() && points.is_empty() {

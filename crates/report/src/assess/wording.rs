@@ -85,8 +85,17 @@ pub(super) fn slow(outcome: &Outcome) -> Option<String> {
     Some(format!("requests of {services} take up to {}, until the repair", time(*wait)))
 }
 
+/// Whether the simulation has covered too little to rule out a single point of failure.
+pub(super) fn is_unmeasured(assessment: &ClusterAssessment<'_>) -> bool {
+    let lacks_figures = assessment.outcomes.iter().all(|it| super::rows::known_rto(it).is_none());
+    lacks_figures || !assessment.broken_services.is_empty()
+}
+
 /// What to say if the dependency graph has no single point of failure.
 pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
+    if is_unmeasured(assessment) {
+        return "Single points of failure are unknown, because a service was not measured".into();
+    }
     let coverage = assessment.inspection.source.coverage();
     if let Some(servers) = coverage::assumed(&coverage) {
         return format!("No single point of failure is known, but these are assumed: {servers}");
