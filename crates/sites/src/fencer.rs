@@ -5,10 +5,11 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::internal::command_at_console;
 use hadr_core::mutation;
 
 use super::action_checks::ClosedServers;
-use super::firewall::{FIREWALL_PORT, FirewallAdmin, Rule, Rules};
+use super::firewall::{FIREWALL_PORT, FirewallAdmin, FirewallConsole, Rule, Rules};
 
 pub(super) const FENCE_RETRY: u32 = 0x40;
 /// A site that returns can accept writes for up to this long.
@@ -86,6 +87,20 @@ impl Fencer {
         if is_changed {
             self.rules.save(ctx);
             self.deliver(ctx);
+        }
+    }
+
+    /// Has staff enter the unconfirmed rules at those of `servers` that are running.
+    pub(super) fn deliver_on_site(&mut self, servers: &[ProcessId], ctx: &mut Ctx<'_>) {
+        for server in self.unconfirmed(servers) {
+            let rule = *self.rules.0.get(&server).expect("each delivery has a rule");
+            if !command_at_console::<FirewallConsole>(ctx, server, (ctx.me(), rule)) {
+                continue;
+            }
+            self.closed.on_confirmed(server, rule);
+            if let Some(conn) = self.unconfirmed.remove(&server).and_then(|it| it.conn) {
+                ctx.abort(conn);
+            }
         }
     }
 

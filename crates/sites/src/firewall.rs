@@ -2,7 +2,8 @@
 //!
 //! Like a saved `iptables -j REJECT --reject-with tcp-reset` rule, it resets an application's
 //! connection at the next request and survives a restart. Replication jobs, monitors and the
-//! server's peers are unaffected. Rules arrive over the network, so a partition delays them.
+//! server's peers are unaffected. Rules arrive over the network, so a partition delays them,
+//! unless staff on site enter them.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -24,6 +25,8 @@ pub(super) const FIREWALL_PORT: Port = Port(2222);
 const RULES_FILE: FileName = FileName("firewall-rules", 0);
 /// Outside the range of any server's own tags.
 const SAVED: u32 = 0x00ff_f000;
+/// The write of a rule from the console, for which no connection awaits a confirmation.
+const SAVED_AT_CONSOLE: u32 = SAVED - 1;
 
 /// When one controller last opened and closed a server, in wall-clock nanoseconds, or 0 for never.
 ///
@@ -47,6 +50,22 @@ impl Interface for FirewallAdmin {
 
     fn bytes(_: &Rule) -> u32 {
         3_000
+    }
+}
+
+/// Staff at the server enter the rule of the named controller.
+pub(super) struct FirewallConsole;
+
+impl Interface for FirewallConsole {
+    const NAME: &'static str = "FirewallConsole";
+    type Message = (ProcessId, Rule);
+
+    fn kind(_: &(ProcessId, Rule)) -> &'static str {
+        "rule"
+    }
+
+    fn bytes(_: &(ProcessId, Rule)) -> u32 {
+        0
     }
 }
 
@@ -111,16 +130,20 @@ impl Firewall {
         self.rejected = closed.flat_map(|group| group.members.iter().copied()).collect();
     }
 
-    fn on_session(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
-        self.sessions.retain(|session| *session != conn);
-        let ConnEvent::Message(slot) = event else { return };
-        let rule = ctx.take::<FirewallAdmin>(slot);
-        self.rules.0.insert(ctx.peer(conn), rule);
-        self.rules.save(ctx);
+    fn store(&mut self, controller: ProcessId, rule: Rule, saved: u32, ctx: &mut Ctx<'_>) {
+        self.rules.0.insert(controller, rule);
+        ctx.replace(RULES_FILE, self.rules.clone(), Tag::new(saved));
         ctx.end_steady_period();
         if !mutation!("sites/ignore-fence") {
             self.apply_rules();
         }
+    }
+
+    fn on_session(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+        self.sessions.retain(|session| *session != conn);
+        let ConnEvent::Message(slot) = event else { return };
+        let rule = ctx.take::<FirewallAdmin>(slot);
+        self.store(ctx.peer(conn), rule, SAVED, ctx);
         self.sessions.push(conn);
         self.unsaved.push_back((conn, rule));
         if mutation!("sites/confirm-rule-before-storing") {
@@ -152,6 +175,11 @@ impl Process for Firewall {
                 self.server.step(input, ctx);
             }
             Input::Disk(Tag { kind: SAVED, .. }, outcome) => self.on_saved(outcome, ctx),
+            Input::Disk(Tag { kind: SAVED_AT_CONSOLE, .. }, _) => {}
+            Input::Admin(slot) if ctx.is::<FirewallConsole>(slot) => {
+                let (controller, rule) = ctx.take::<FirewallConsole>(slot);
+                self.store(controller, rule, SAVED_AT_CONSOLE, ctx);
+            }
             Input::Connection(conn, ConnEvent::Accepted { port: FIREWALL_PORT, .. }) => {
                 self.sessions.push(conn);
             }
@@ -181,6 +209,9 @@ impl Process for Firewall {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        if tag.kind == SAVED { "firewall rules" } else { self.server.tag_name(tag) }
+        match tag.kind {
+            SAVED | SAVED_AT_CONSOLE => "firewall rules",
+            _ => self.server.tag_name(tag),
+        }
     }
 }

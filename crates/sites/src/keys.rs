@@ -65,6 +65,16 @@ key_table! {
         sweep: (s(10), s(300)),
         mechanism: "sites/failover",
     }
+    /// Whether the operator who answers the page has staff in the failed site close it to
+    /// applications. This takes one step, and needs no network. The staff also shut down its
+    /// databases before a promotion.
+    ON_SITE_FENCE: bool {
+        name: "hadr.site-failover.on-site-fence",
+        unit: Plain,
+        default: &[(PLAIN, false)],
+        sweep: (false, true),
+        mechanism: "sites/people",
+    }
     /// Whether operators respond, decide and run the failover. If false, failover is automatic,
     /// and a step takes only its own `duration`.
     PEOPLE: bool {

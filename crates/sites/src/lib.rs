@@ -30,6 +30,7 @@ mod services;
 mod switch;
 pub mod system;
 mod systemctl;
+mod tie_breaker;
 mod wrapper;
 
 #[doc(hidden)]

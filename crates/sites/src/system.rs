@@ -25,6 +25,7 @@ use super::runbook::Runbook;
 use super::services::{default_names, parse_list};
 use super::switch::{Site, Switch};
 use super::systemctl::Systemctl;
+use super::tie_breaker;
 
 pub(super) const ROLE: &str = "site-failover";
 pub(super) const GSLB: &str = "gslb";
@@ -39,7 +40,7 @@ const IMPALA_OPERATIONS: &str = "impala-operations";
 const SYSTEMCTL: &str = "systemctl";
 const CATALOGD: &str = "catalogd";
 
-const ROLES: [RoleSpec; 5] = [
+const ROLES: [RoleSpec; 6] = [
     RoleSpec {
         name: ROLE,
         short: "operations",
@@ -90,6 +91,17 @@ const ROLES: [RoleSpec; 5] = [
         grouped: false,
         meaning: "witness that grants site and database leases; three are added if leases are on",
         build: |build, _| Ok(Box::new(Arbiter::new(Leases::of(build.population)))),
+    },
+    RoleSpec {
+        name: tie_breaker::ROLE,
+        short: "tiebreaker",
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: false,
+        meaning: "script that powers off the second half of a stretched cluster when the link \
+                  between the halves fails; one each in the first half, the second and the witness",
+        build: tie_breaker::build,
     },
 ];
 
@@ -216,6 +228,12 @@ pub(super) const SWITCHED: EventSpec = EventSpec {
 /// Every running server of a site rejects the applications.
 pub(super) const FENCED: EventSpec =
     EventSpec { name: "sites/fenced", phrase: "closed site {0} to applications", headline: true };
+/// The staff of a failed site have closed those of its servers that are running.
+pub(super) const CLOSED_ON_SITE: EventSpec = EventSpec {
+    name: "sites/closed-on-site",
+    phrase: "had the staff of site {0} close it to applications",
+    headline: true,
+};
 /// Some servers did not confirm a fence in time.
 pub(super) const FENCE_FAILED: EventSpec = EventSpec {
     name: "sites/fence-failed",
@@ -322,6 +340,16 @@ pub const SYSTEM: System = System {
             meaning: "between a site failover process and a server's firewall",
         },
         InterfaceSpec {
+            name: "FirewallConsole",
+            kinds: &["rule"],
+            meaning: "between the staff of a site and a server's firewall",
+        },
+        InterfaceSpec {
+            name: "TieBreaker",
+            kinds: &["ping"],
+            meaning: "between the tie-breakers of a stretched cluster",
+        },
+        InterfaceSpec {
             name: "ApplicationAdmin",
             kinds: &["restart"],
             meaning: "between a site failover process and an application's service manager",
@@ -368,6 +396,8 @@ pub const SYSTEM: System = System {
         RESYNCHRONIZED,
         STEP_BEGAN,
         RUNBOOK_ENDED,
+        CLOSED_ON_SITE,
+        tie_breaker::POWERED_OFF,
     ]],
     milestones: &[],
     waits: &[],
@@ -463,6 +493,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         interval: config.get(keys::CHECK_INTERVAL),
         threshold: config.get(keys::THRESHOLD).max(1),
         runbook: Runbook::read(config),
+        has_on_site_staff: config.get(keys::ON_SITE_FENCE) && config.get(keys::PEOPLE),
         policy: policy(build, placed),
     };
     let transfer = Leases::of(population).transfer_by(placed.process);

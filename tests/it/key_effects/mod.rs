@@ -221,6 +221,7 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "hadr.site-failover.moves-addresses",
             "hadr.site-failover.name-ttl",
             "hadr.site-failover.nameservices",
+            "hadr.site-failover.on-site-fence",
             "hadr.site-failover.people",
             "hadr.site-failover.second-opinion",
             "hadr.site-failover.preparations",

@@ -6,6 +6,7 @@ pub mod restart;
 pub mod serving_site;
 pub mod status_scrape;
 
+pub use crate::engine::ctx::console::command_at_console;
 pub use crate::engine::ctx::slow_start::slow_start;
 pub use crate::engine::ctx::true_time::true_time;
 pub use crate::engine::host::set_think_time_min;

@@ -31,8 +31,8 @@ use super::second_opinion::Opinions;
 use super::services::Prerequisite;
 use super::switch::{Site, Switch};
 use super::system::{
-    ANSWERED, DECIDED, DEMOTED, FAILBACK_STARTED, FAILOVER_CANCELLED, OUTAGE_DETECTED, PAGED,
-    SWITCH_STARTED, SitesAdmin,
+    ANSWERED, CLOSED_ON_SITE, DECIDED, DEMOTED, FAILBACK_STARTED, FAILOVER_CANCELLED,
+    OUTAGE_DETECTED, PAGED, SWITCH_STARTED, SitesAdmin,
 };
 
 const CHECK: u32 = 1;
@@ -43,6 +43,7 @@ const RUNBOOK_STEP: u32 = 5;
 const STARTUP_POLL: u32 = 6;
 const STEP_TIMEOUT: u32 = 7;
 const REOPEN_MIRRORS: u32 = 8;
+const ON_SITE_FENCE: u32 = 9;
 
 /// Polling interval until the site first serves, regardless of the check interval.
 const STARTUP_POLL_INTERVAL: SimDuration = SimDuration::from_secs(5);
@@ -79,6 +80,8 @@ pub(super) struct Plan {
     pub(super) interval: SimDuration,
     pub(super) threshold: u64,
     pub(super) runbook: Runbook,
+    /// Whether staff in a site can close it when the network does not reach it.
+    pub(super) has_on_site_staff: bool,
     pub(super) policy: CallPolicy,
 }
 
@@ -104,6 +107,8 @@ pub(super) struct SiteFailover {
     failed_checks: u64,
     stage: Stage,
     task_timer: Timer,
+    /// Runs while the staff on site close the site. The operator deliberates meanwhile.
+    on_site_timer: Timer,
     /// The server being promoted, and the connection to it.
     promoting: Option<(ProcessId, Conn)>,
     commands: PendingCommands,
@@ -154,6 +159,7 @@ impl SiteFailover {
             failed_checks: 0,
             stage: Stage::Watching,
             task_timer: Timer::NONE,
+            on_site_timer: Timer::NONE,
             promoting: None,
             commands: PendingCommands::default(),
             copy_pass: CopyPass::default(),
@@ -203,6 +209,10 @@ impl SiteFailover {
                 false
             ) {
                 ctx.cancel(self.task_timer);
+                if self.plan.has_on_site_staff {
+                    ctx.cancel(self.on_site_timer);
+                    self.change_firewalls(self.site, Change::Withdraw, ctx);
+                }
                 self.stage = Stage::Watching;
                 Self::record(FAILOVER_CANCELLED, 0, ctx);
             } else if self.can_cancel() {
@@ -271,6 +281,7 @@ impl SiteFailover {
             Stage::Paged => {
                 ctx.tracepoint(const { ANSWERED.tracepoint() });
                 self.stage = Stage::Deciding;
+                self.call_on_site_staff(ctx);
                 self.await_operator(Task::Decide, ctx);
             }
             // A failback that is moving the lease can no longer be aborted.
@@ -283,6 +294,42 @@ impl SiteFailover {
                 self.begin_runbook(Direction::Failover, ctx);
             }
         }
+    }
+
+    /// Jobs in an isolated site keep writing, and a failover leaves those writes behind. Closing
+    /// the site can be undone, so it does not wait for the decision.
+    fn call_on_site_staff(&mut self, ctx: &mut Ctx<'_>) {
+        // If only the database is down, closing the site would stop the services that still work.
+        let is_needed = self.plan.has_on_site_staff
+            && self.site + 1 < self.plan.sites.len()
+            && !self.monitor.is_serving();
+        if let Some(operator) = self.operator.as_mut().filter(|_| is_needed) {
+            let duration = operator.sample_duration(Task::Step, ctx);
+            self.on_site_timer = ctx.arm(duration, Tag::new(ON_SITE_FENCE));
+        }
+    }
+
+    /// Closes a site over the network, and through its staff if there are any.
+    fn close_site(&mut self, site: usize, ctx: &mut Ctx<'_>) {
+        self.change_firewalls(site, Change::Close, ctx);
+        if mutation!("sites/no-on-site-fence", self.plan.has_on_site_staff, false) {
+            self.fencer.deliver_on_site(&self.plan.sites[site].firewalls, ctx);
+        }
+    }
+
+    /// An isolated primary may have commits that its successor lacks, so it must not return until
+    /// it has been rebuilt. The staff shut down every server that the monitor cannot reach.
+    fn stop_databases_on_site(&self, ctx: &mut Ctx<'_>) {
+        let databases = self.plan.databases.iter().filter(|_| self.plan.has_on_site_staff);
+        for server in databases.filter(|server| !self.monitor.has_answered(**server)) {
+            ctx.end_steady_period();
+            ctx.cut_power(*server);
+        }
+    }
+
+    fn on_closed_on_site(&mut self, ctx: &mut Ctx<'_>) {
+        self.close_site(self.site, ctx);
+        Self::record(CLOSED_ON_SITE, self.site as u64 + 1, ctx);
     }
 
     /// Returns the server to promote, or `None` if a primary exists.
@@ -445,6 +492,7 @@ impl Process for SiteFailover {
             Input::Timer(Tag { kind: PAGE_RESPONSE | DECISION, .. }) => self.advance(ctx),
             Input::Timer(Tag { kind: RUNBOOK_STEP, .. }) => self.on_step_timer(ctx),
             Input::Timer(Tag { kind: STEP_TIMEOUT, .. }) => self.on_step_timeout(ctx),
+            Input::Timer(Tag { kind: ON_SITE_FENCE, .. }) => self.on_closed_on_site(ctx),
             Input::Timer(Tag { kind: FENCE_RETRY, .. }) => self.fencer.deliver(ctx),
             Input::Timer(Tag { kind: RESTART_RETRY, .. }) => {
                 self.restarts.attempt(&self.plan.sites[self.site], &self.plan.databases, ctx);
@@ -483,7 +531,7 @@ impl Process for SiteFailover {
             CHECK | STARTUP_POLL => "check interval",
             PAGE_RESPONSE => "the way to work",
             DECISION => "decision",
-            RUNBOOK_STEP => "step of the runbook",
+            RUNBOOK_STEP | ON_SITE_FENCE => "step of the runbook",
             STEP_TIMEOUT => "runbook step timeout",
             FENCE_RETRY => "fence retry",
             REOPEN_MIRRORS | RESYNC => "DNS cache expiry",

@@ -156,6 +156,7 @@ impl SiteFailover {
         Self::record(RUNBOOK_ENDED, 0, ctx);
         self.execution = None;
         ctx.cancel(self.task_timer);
+        ctx.cancel(self.on_site_timer);
         (self.stage, self.failed_checks) = (Stage::Watching, 0);
         self.monitor.ignore_round();
         self.save(ctx);
@@ -231,7 +232,7 @@ impl SiteFailover {
         match (direction, action) {
             (_, Action::Fence | Action::StopWriters) => {
                 self.progress().wait = Wait::Firewalls;
-                self.change_firewalls(from, Change::Close, ctx);
+                self.close_site(from, ctx);
                 self.on_firewall_response(ctx);
             }
             // A verification cannot make up for a copy that the runbook omits.
@@ -306,6 +307,7 @@ impl SiteFailover {
             Action::Promote => {
                 if let Some(server) = self.to_promote() {
                     self.progress().is_committed = true;
+                    self.stop_databases_on_site(ctx);
                     self.promote(server, ctx);
                 }
             }
@@ -375,6 +377,8 @@ impl SiteFailover {
 
     fn redirect(&mut self, to: usize, ctx: &mut Ctx<'_>) {
         let (plan, from) = (Arc::clone(&self.plan), self.site);
+        // From here on, the staff's work would close the destination.
+        ctx.cancel(self.on_site_timer);
         self.change_firewalls(to, Change::Open, ctx);
         if !mutation!("sites/no-dns-switch") {
             self.redirect_names(to, ctx);

@@ -23,6 +23,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         ("impala-operations", Exemption::Tool),
         ("systemctl", Exemption::Tool),
         ("lease-arbiter", Exemption::Tool),
+        ("tie-breaker", Exemption::Tool),
         ("gslb", Exemption::Address),
     ],
     failures: &[],

@@ -4,6 +4,7 @@
 //! process sees its host's clocks, but not simulated time or another process's state.
 
 mod agent;
+pub(crate) mod console;
 pub mod handshake;
 pub(crate) mod slow_start;
 mod timers;
