@@ -1,6 +1,6 @@
-//! Generates the scenario schema, shell completions and manual page.
+//! Generates the schemas, shell completions and manual page.
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use clap_complete::Shell;
 use hadr_core::model::Registry;
 use hadr_scenario::Vocabulary;
@@ -9,9 +9,19 @@ use hadr_scenario::definition::schema as scenario_schema;
 use super::common::print;
 use super::{Failure, Outcome, help};
 
-/// Print the JSON Schema for scenario files
+/// Print the JSON Schema for scenario or estate files
 #[derive(Args)]
-pub(super) struct SchemaArgs {}
+pub(super) struct SchemaArgs {
+    /// The kind of file
+    #[arg(value_enum, default_value = "scenario")]
+    kind: FileKind,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum FileKind {
+    Scenario,
+    Estate,
+}
 
 /// Print a shell completion script
 #[derive(Args)]
@@ -25,8 +35,11 @@ pub(super) struct CompletionsArgs {
 #[derive(Args)]
 pub(super) struct ManArgs {}
 
-pub(super) fn schema(_args: &SchemaArgs, registry: &Registry) -> Outcome {
-    print(&scenario_schema::schema(&Vocabulary::of(registry)));
+pub(super) fn schema(args: &SchemaArgs, registry: &Registry) -> Outcome {
+    print(&match args.kind {
+        FileKind::Scenario => scenario_schema::schema(&Vocabulary::of(registry)),
+        FileKind::Estate => hadr_plan::estate::schema(),
+    });
     Ok(())
 }
 

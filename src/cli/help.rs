@@ -208,7 +208,8 @@ const EXAMPLES: &[(&str, &str)] = &[
   hadr schema
 
   # Save it for validation and completion in an editor
-  hadr schema > scenario.schema.json",
+  hadr schema > scenario.schema.json
+  hadr schema estate > estate.schema.json",
     ),
     (
         "completions",

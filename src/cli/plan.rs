@@ -34,9 +34,9 @@ Exit status:
 
 /// Find the cheapest DR design for your applications, and confirm it by simulation
 ///
-/// An estate lists your sites and applications, with their data volumes and their RTO and RPO
-/// targets; `hadr init --estate` writes one to start from. hadr searches backups, standbys,
-/// active-active and synchronous designs, simulates the cheapest that can work, and writes a
+/// An estate lists your sites, clusters and applications, with their RTO and RPO targets and the
+/// backups and standbys of today; `hadr init --estate` writes one to start from. hadr judges
+/// today's protection, finds the cheapest additions that pass their simulation, and writes a
 /// report, a runbook and the scenarios. An estate may have up to 6 sites and 50 applications.
 #[derive(Args)]
 #[command(after_long_help = EXIT_STATUS)]

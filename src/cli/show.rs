@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::Args;
 use hadr_core::model::Registry;
-use hadr_plan::estate::EstateFile;
+use hadr_plan::estate::{EstateFile, with_defaults};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
@@ -17,7 +17,7 @@ use hadr_scenario::{Diagnostic, Vocabulary};
 
 use super::common::{SetArgs, print};
 use super::{Failure, Outcome, preflight};
-use crate::files::Disk;
+use crate::files::{Disk, INITIAL_ESTATE};
 use crate::{Error, builtin};
 
 /// Print a built-in file or your own, as written or with its includes resolved
@@ -26,11 +26,12 @@ use crate::{Error, builtin};
 /// "[redacted]", which changes no result.
 #[derive(Args)]
 pub(super) struct ShowArgs {
-    /// A file, a builtin/ path or folder, a family, or one of: prices, cloud-prices, hazards
+    /// A file, a builtin/ path or folder, a family, or one of: prices, cloud-prices, hazards, estate
     #[arg(value_name = "NAME")]
     name: String,
 
-    /// Merge the includes and overrides into one self-contained file with the same results
+    /// Merge the includes and overrides into one file with the same results, or add the defaults
+    /// of an estate
     #[arg(long)]
     resolved: bool,
 
@@ -38,8 +39,12 @@ pub(super) struct ShowArgs {
     set: SetArgs,
 }
 
-const ASSUMPTIONS: [(&str, &str); 3] =
-    [("prices", PRICES), ("cloud-prices", CLOUD_PRICES), ("hazards", HAZARDS)];
+const ASSUMPTIONS: [(&str, &str); 4] = [
+    ("prices", PRICES),
+    ("cloud-prices", CLOUD_PRICES),
+    ("hazards", HAZARDS),
+    ("estate", INITIAL_ESTATE),
+];
 
 pub(super) fn run(args: &ShowArgs, registry: &Registry) -> Outcome {
     let (path, sets) = (args.name.as_str(), &args.set.sets[..]);
@@ -49,13 +54,21 @@ pub(super) fn run(args: &ShowArgs, registry: &Registry) -> Outcome {
         true => Ok(text.to_string()),
         false => Err(Failure::BadInput("--set needs a scenario file and --resolved".to_string())),
     };
-    if let Some(text) = named(path) {
+    // This name was a valid path before it named the example.
+    let is_own_file = path == "estate" && Path::new(path).is_file();
+    if let Some(text) = named(path).filter(|_| !is_own_file) {
         print(&unchanged(&text)?);
         return Ok(());
     }
     check_exists(path)?;
 
     let text = read_text(path, &Disk, FILE_BYTES_MAX).map_err(Error::from)?;
+    if is_estate(&text) {
+        EstateFile::read(path, &text).map_err(Error::from)?;
+        let text = if args.resolved { with_defaults(&text) } else { text };
+        print(&unchanged(&Vec::from_iter(text.lines().map(printable)).join("\n"))?);
+        return Ok(());
+    }
     let is_public = builtin::read(path).is_some();
     let is_scenario = !is_other_input(&text) && (!is_public || path.ends_with(".toml"));
     print(&match (is_scenario, is_public) {
@@ -92,15 +105,19 @@ fn check_exists(name: &str) -> Outcome {
     Err(Failure::BadInput(format!("{}: no such file or family; {hint}", shortened(name))))
 }
 
-/// Whether the text is a valid estate, or a file of prices, hazards or accepted findings.
+/// No other kind of file has applications.
+fn is_estate(text: &str) -> bool {
+    text.parse::<toml::Table>().is_ok_and(|table| table.contains_key("application"))
+}
+
+/// Whether the text is a valid file of prices, hazards or accepted findings.
 fn is_other_input(text: &str) -> bool {
     let Ok(table) = text.parse::<toml::Table>() else { return false };
     let is_empty_or_scenario = table.keys().all(|key| ROOT.iter().any(|field| field.name == key));
     !is_empty_or_scenario
         && (table.keys().eq(["accepted"])
             || Hazard::read(text).is_ok()
-            || PriceList::read(text).is_ok()
-            || EstateFile::read("", text).is_ok())
+            || PriceList::read(text).is_ok())
 }
 
 fn resolved(request: Request<'_>, is_public: bool, registry: &Registry) -> Result<String, Failure> {

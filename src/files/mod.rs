@@ -26,7 +26,7 @@ const FILE_BYTES_MAX: u64 = 256 << 20;
 
 /// The templates that `hadr init` writes.
 pub(crate) const INITIAL: &str = include_str!("../cli/init.toml");
-pub(crate) const INITIAL_ESTATE: &str = include_str!("../cli/init-estate.toml");
+pub(crate) const INITIAL_ESTATE: &str = include_str!("../plan/example.toml");
 
 pub(crate) const SHARED_PATH: &str = "two outputs use this path; choose a different file for each";
 

@@ -3,7 +3,9 @@
 use hadr_assess::cluster_settings;
 use hadr_check::Design;
 use hadr_core::model::Registry;
-use hadr_plan::estate::{Configuration, Estate, EstateFile, Reference, other_format_error};
+use hadr_plan::estate::{
+    Configuration, Estate, EstateFile, NamedFiles, Reference, other_format_error,
+};
 use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text, resolve_path};
@@ -11,15 +13,14 @@ use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text, resolve_path};
 use crate::Error;
 use crate::cluster_input::{ClusterInput, inspect};
 use crate::compare::spec::load_prices;
-use crate::files::Disk;
+use crate::files::{Disk, INITIAL_ESTATE};
 
-const EXAMPLE: &str = include_str!("retailer.toml");
 /// The name of the bundled example in messages.
 pub(crate) const EXAMPLE_NAME: &str = "bundled example";
 
 /// `None` reads the bundled example.
 pub(crate) fn read_file(path: Option<&str>) -> Result<EstateFile, Error> {
-    let Some(path) = path else { return Ok(EstateFile::read(EXAMPLE_NAME, EXAMPLE)?) };
+    let Some(path) = path else { return Ok(EstateFile::read(EXAMPLE_NAME, INITIAL_ESTATE)?) };
     let text = read_text(path, &Disk, FILE_BYTES_MAX).map_err(|error| {
         // A spreadsheet is not even text.
         other_format_error(path, "").filter(|_| Disk::has_file(path)).unwrap_or(error)
@@ -30,17 +31,25 @@ pub(crate) fn read_file(path: Option<&str>) -> Result<EstateFile, Error> {
 pub(super) fn read_estate(path: Option<&str>, registry: &Registry) -> Result<Estate, Error> {
     let file = read_file(path)?;
     let resolve = |reference: &Reference| resolve_path(path.unwrap_or_default(), &reference.path);
-    let prices = match &file.prices {
-        None => load_prices(None, registry)?,
-        Some(named) if named.path == "cloud" => load_prices(Some("cloud"), registry)?,
-        Some(named) => load_prices(Some(&resolve(named)), registry)
-            .map_err(|error| cite(named, error.to_string()))?,
+    let prices = |named: &Reference| match &*named.path {
+        "cloud" => load_prices(Some("cloud"), registry),
+        _ => load_prices(Some(&resolve(named)), registry).map_err(|it| cite(named, it.to_string())),
     };
-    let configuration = file
-        .config
-        .as_ref()
-        .map(|named| configuration(resolve(named), registry).map_err(|reason| cite(named, reason)));
-    Ok(file.clone().complete(prices, configuration.transpose()?.unwrap_or_default()))
+    let settings = |named: &Reference| {
+        configuration(resolve(named), registry).map_err(|reason| cite(named, reason))
+    };
+
+    let named = NamedFiles {
+        prices: file.prices.as_ref().map_or_else(|| load_prices(None, registry), prices)?,
+        provider_prices: file.provider_prices.as_ref().map(prices).transpose()?,
+        configuration: file.config.as_ref().map(settings).transpose()?.unwrap_or_default(),
+        cluster_configurations: file
+            .cluster_configs
+            .iter()
+            .map(settings)
+            .collect::<Result<_, _>>()?,
+    };
+    Ok(file.complete(named)?)
 }
 
 /// Reports an error at the estate's line that names the file, unless it quotes a line of its own.

@@ -62,8 +62,10 @@ pub struct PlanReport {
     pub has_plan: Option<bool>,
     /// Whether that plan is confirmed, and every cheaper option is shown to miss a target.
     pub is_firm: bool,
-    /// Of that plan, in the currency of the prices.
+    /// Of that plan including production, in the currency of the prices.
     pub annual_cost: Option<u64>,
+    /// The part of that cost that is not spent today.
+    pub added_annual_cost: Option<u64>,
     /// The content of `plan.json`.
     pub json: serde_json::Value,
     /// The files that `hadr plan` writes: each path within its folder, and the content.
@@ -142,6 +144,7 @@ impl Planner {
             has_plan: (outcome.status != Status::Undecided).then_some(outcome.plan.is_some()),
             is_firm: outcome.is_firm,
             annual_cost: outcome.plan.as_ref().map(|plan| plan.annual_cost),
+            added_annual_cost: outcome.plan.as_ref().map(|plan| plan.added_annual_cost),
             files: stamped_result(JSON_FILE, &report.files(Language::English)),
             json: report.json,
             warnings: read_file(self.path.as_deref())?.warnings,

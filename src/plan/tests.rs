@@ -1,10 +1,9 @@
 use hadr_campaign::assessment::Confidence;
 use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
-use hadr_plan::estate::{Configuration, EstateFile};
+use hadr_plan::estate::{EstateFile, NamedFiles};
 use hadr_plan::{Environment, Sampling, exhaustive_cost, plan};
 use hadr_runner::run_cache::RunCache;
-use hadr_scenario::assumptions::price_list::PriceList;
 
 use super::inputs::read_file;
 use crate::files::{Disk, INITIAL_ESTATE};
@@ -38,7 +37,8 @@ fn pruning_agrees_with_simulating_every_option() {
         [("any", "any"), ("40d", "2d"), ("3d", "2d"), ("6h", "1m"), ("47m", "1m"), ("6h", "0")]
     {
         let text = format!(
-            "site = [{{ name = \"main\" }}, {{ name = \"far\", distance = \"600km\" }}]\n\
+            "synchronous_distance = \"600km\"\n\
+             site = [{{ name = \"main\" }}, {{ name = \"far\", distance = \"600km\" }}]\n\
              link = [{{ to = \"far\", bandwidth = \"1Gbit/s\", upgradable = false }}]\n\
              [[application]]\nname = \"a\"\nuses = \"kafka\"\ndata = \"50TB\"\n\
              daily_change = \"1TB\"\nrto = \"any\"\nrpo = \"any\"\nwrite_latency = {:?}\n\
@@ -46,7 +46,7 @@ fn pruning_agrees_with_simulating_every_option() {
             if rpo == "0" { "any" } else { "10ms" }
         );
         let file = EstateFile::read("e.toml", &text).unwrap();
-        let estate = file.complete(PriceList::default(), Configuration::default());
+        let estate = file.complete(NamedFiles::default()).unwrap();
         let cost = plan(&estate, &sampling, &environment).unwrap().plan.map(|it| it.annual_cost);
         assert_eq!(cost, exhaustive_cost(&estate, &sampling, &environment).unwrap(), "{rto} {rpo}");
         costs.push(cost.unwrap());

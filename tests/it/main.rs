@@ -90,6 +90,7 @@ mod patroni;
 mod phases;
 mod piped;
 mod plan;
+mod plan_existing;
 mod plan_page;
 mod platform;
 mod predictor;

@@ -73,7 +73,7 @@ fn run_page(path: &Path) -> Vec<String> {
 #[ignore = "run by .ci/run: slow"]
 fn readme_commands_work_and_the_answers_fit_one_screen() {
     let outputs = run_page(Path::new("README.md"));
-    let plan = ["Cheapest of the options searched", "orders", "RTO", "RPO", "would save"];
+    let plan = ["Your targets can be met for", "billing", "Recovery time", "would save"];
     let overview = ["No targets are set", "RTO", "RPO", "brain", "a year", "each step up"];
     for parts in [&plan[..], &overview] {
         let screen = outputs.iter().find(|output| output.contains(parts[0])).expect(parts[0]);

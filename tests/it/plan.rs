@@ -9,6 +9,7 @@ use super::cli::Folder;
 const SITES: &str =
     "[[site]]\nname = \"main\"\n[[site]]\nname = \"far\"\ndistance = \"1,000 km\"\n";
 const LOGICAL: &str = "targets.logical = { rto = \"24h\", rpo = \"24h\" }\n";
+const FAR_STRETCH: &str = "synchronous_distance = \"1,000 km\"\n";
 const FAST_WRITES: &str = "write_latency = \"10 ms\"\n";
 
 fn application(name: &str, uses: &str, tb: u32, [rto, rpo]: [&str; 2], more: &str) -> String {
@@ -24,19 +25,19 @@ pub(super) fn events(targets: [&str; 2]) -> String {
 }
 
 /// Returns the screen and `plan.json`.
-fn plan(folder: &Folder, estate: &str, flags: &str, status: i32) -> (String, Value) {
+pub(super) fn plan(folder: &Folder, estate: &str, flags: &str, status: i32) -> (String, Value) {
     folder.file("e.toml", estate);
     let (found, text) = folder.run(&format!("plan e.toml --out out {flags}"));
     assert_eq!(found, status, "{text}");
     (text, serde_json::from_str(&folder.read("out/plan.json")).unwrap())
 }
 
-fn result<'a>(application: &'a Value, disaster: &str) -> &'a Value {
+pub(super) fn result<'a>(application: &'a Value, disaster: &str) -> &'a Value {
     let mut results = application["results"].as_array().unwrap().iter();
     results.find(|result| result["disaster"] == disaster).expect(disaster)
 }
 
-fn seconds(measured: &Value, field: &str, value: &str) -> f64 {
+pub(super) fn seconds(measured: &Value, field: &str, value: &str) -> f64 {
     let phases = measured["phases"].as_array().unwrap().iter();
     phases.filter(|phase| phase[field] == value).map(|phase| phase["s"].as_f64().unwrap()).sum()
 }
@@ -46,7 +47,7 @@ fn confirms_a_standby_on_fresh_seeds() {
     let folder = Folder::new();
     let flags = "--percentile 75 --confidence 80 --seed 7 --junit out.xml";
     let (text, document) = plan(&folder, &events(["4 h", "1 min"]), flags, 0);
-    assert!(text.starts_with("Cheapest of the options searched") && text.contains("Confirmed"));
+    assert!(text.starts_with("Your targets can be met for") && text.contains("on fresh seeds"));
     assert!(text.lines().count() <= 40 && text.lines().all(|line| line.chars().count() <= 100));
     assert_eq!(
         [&document["is_firm"], &document["search"]["first_fresh_seed"]],
@@ -56,10 +57,10 @@ fn confirms_a_standby_on_fresh_seeds() {
 
     let events = &document["plan"]["applications"][0];
     assert_eq!([&events["name"], &events["protection"]], ["events", "standby"]);
-    assert_eq!(document["plan"]["failover"], json!({"is_automatic": false, "has_leases": true}));
+    assert_eq!(document["plan"]["failover"], json!({"is_automatic": false, "has_leases": false}));
     let rto = &result(events, "site-loss")["rto"];
     assert!(10.0 * seconds(rto, "basis", "simulated") < seconds(rto, "basis", "assumed"), "{rto}");
-    for disaster in ["standby-loss", "witness-loss"] {
+    for disaster in ["standby-loss", "long-isolation"] {
         assert_eq!(result(events, disaster)["verdict"], "met");
     }
     // 18 TB at 20 Gbit/s.
@@ -110,7 +111,7 @@ fn blames_own_settings_rather_than_latency() {
     let server = Vec::from_iter(server).join("\n")
         + "\ndefault.replication.factor=1\nmin.insync.replicas=1\n";
     folder.file("conf/server.properties", &server);
-    let estate = format!("config = \"conf\"\n{}", events(["2 h", "1 min"]));
+    let estate = format!("config = \"conf\"\n{FAR_STRETCH}{}", events(["2 h", "1 min"]));
     let (text, document) = plan(&folder, &estate, "--runs 2", 1);
     assert!(document["conflicts"][0]["cause"] == "simulated", "{text}");
     assert!(folder.read("out/runbook.md").contains("| default.replication.factor | 4 (replaces"));
@@ -119,7 +120,9 @@ fn blames_own_settings_rather_than_latency() {
 #[test]
 fn explains_a_conflict_and_offers_the_closest_plan() {
     let folder = Folder::new();
-    let (text, document) = plan(&folder, &events(["4 h", "0"]), "--runs 2 --junit out.xml", 1);
+    let estate = FAR_STRETCH.to_owned() + &events(["4 h", "0"]);
+    let (text, document) = plan(&folder, &estate, "--runs 2 --junit out.xml", 1);
+    assert!(text.contains("Confluent supports stretching only"), "{text}");
     assert!(text.contains("RPO 0 (site); write latency 10 ms") && text.contains("25 ms"), "{text}");
     assert!(document["plan"].is_null() && folder.read("out.xml").contains("failures=\"1\""));
     let closest = &document["closest_plan"];
@@ -131,17 +134,25 @@ fn explains_a_conflict_and_offers_the_closest_plan() {
 /// Needs only backups of 300 TB in the other site.
 fn archive(options: &str, link: &str) -> String {
     let targets = "targets.site = { rto = \"365d\", rpo = \"48h\" }\n";
-    [options, SITES, link, &application("archive", "kafka", 300, ["any", "any"], targets)].concat()
+    [
+        "ship_disks = false\n",
+        options,
+        SITES,
+        link,
+        &application("archive", "kafka", 300, ["any", "any"], targets),
+    ]
+    .concat()
 }
 
 #[test]
 fn buys_the_bandwidth_for_the_first_copy() {
-    // 300 TB are 2,400,000 Gbit, and 1 TB a day takes 0.0926 Gbit/s of the link. 30 days need
-    // 0.926 + 0.0926 Gbit/s, so 1 Gbit/s is too little, and 90 days need 0.309 + 0.0926 Gbit/s.
+    // 300 TB are 2,400,000 Gbit, and 1 TB a day takes 0.0926 Gbit/s of the 94 % that a link
+    // delivers. 30 days need 0.926 + 0.0926 Gbit/s, and 90 days need 0.309 + 0.0926 Gbit/s. Without
+    // a limit, the restore must take at most 0.8 × 365 − 30 days, which needs 0.106 Gbit/s.
     for (option, gbit_s, days) in [
-        ("", 2.0, 14.6),
-        ("first_copy = \"90d\"\n", 0.5, 68.2),
-        ("first_copy = \"any\"\n", 0.2, 258.6),
+        ("", 1.5, 21.1),
+        ("first_copy = \"90d\"\n", 0.5, 73.6),
+        ("first_copy = \"any\"\n", 0.2, 291.1),
     ] {
         let (text, document) = plan(&Folder::new(), &archive(option, ""), "--runs 1", 0);
         let link = &document["plan"]["sites"][1]["link"];
@@ -151,9 +162,16 @@ fn buys_the_bandwidth_for_the_first_copy() {
         assert_eq!(has_risk, 30.0 < days);
     }
 
+    // Disks take 7 days and 300 TB at 20 Gbit/s, or 8.39 days. The changes of that time then need
+    // 8.39 × 0.0926 ÷ (0.188 − 0.0926) days more.
     let folder = Folder::new();
+    let (text, document) = plan(&folder, &archive("", "").replace("false", "true"), "--runs 1", 0);
+    let link = &document["plan"]["sites"][1]["link"];
+    assert_eq!([&link["gbit_s"], &link["shipping_price"]], [&json!(0.2), &json!(9_000)], "{text}");
+    assert!((link["first_copy_s"].as_f64().unwrap() / 86_400.0 - 16.5).abs() < 0.05, "{link}");
+
     folder.file("e.toml", &archive("first_copy = \"0\"\n", ""));
-    folder.expect("plan e.toml", 2, "e.toml:1");
+    folder.expect("plan e.toml", 2, "e.toml:2");
 }
 
 #[test]
@@ -162,7 +180,7 @@ fn slow_fixed_link_is_a_conflict_with_a_way_out() {
     let link = |rate| format!("[[link]]\nto = \"far\"\nbandwidth = {rate:?}\nupgradable = false\n");
     let (text, document) = plan(&folder, &archive("", &link("0.5 Gbit/s")), "--runs 1", 1);
     assert!(text.contains("archive: first copy 30 d") && text.contains("first_copy"), "{text}");
-    let cause = json!({"first-copy": {"site": "far", "gbit_s": 0.5, "needed_gbit_s": 1.02}});
+    let cause = json!({"first-copy": {"site": "far", "gbit_s": 0.5, "needed_gbit_s": 1.09}});
     let remedy = json!({
         "application": "archive", "measure": "first-copy", "class": null, "limit_s": 90.0 * 86_400.0
     });
@@ -172,7 +190,7 @@ fn slow_fixed_link_is_a_conflict_with_a_way_out() {
     assert_eq!(document["closest_plan"]["relaxed_targets"], json!([remedy]));
 
     plan(&folder, &archive("first_copy = \"90d\"\n", &link("0.5 Gbit/s")), "--runs 1", 0);
-    plan(&folder, &archive("", &link("1.02 Gbit/s")), "--runs 1", 0);
+    plan(&folder, &archive("", &link("1.09 Gbit/s")), "--runs 1", 0);
 }
 
 #[test]
@@ -214,7 +232,11 @@ fn scenarios_repeat_the_plan_and_edits_are_kept() {
             &format!("protection = \"standby\"\n{targets}"),
         )
     };
-    let (_, document) = plan(&folder, &(SITES.to_owned() + &lake("Lake")), "--runs 1", 0);
+    // `compare` prices what a link delivers, and knows nothing of shipping.
+    let estate =
+        ["link_efficiency = \"100%\"\nship_disks = false\n", SITES, &lake("Lake")].concat();
+    let (_, document) = plan(&folder, &estate, "--runs 1", 0);
+    assert!(folder.read(file).contains("bandwidth = 187500000 "), "1.5 Gbit/s");
 
     let disaster = "builtin/disasters/sites/site-loss.toml";
     folder.expect(&format!("compare {file} {disaster} --seed 2 --runs 1 --out c"), 0, "lake");
@@ -315,9 +337,9 @@ fn mistakes_have_a_line_and_a_next_step() {
         (valid.clone() + "[[link]]\nto = \"moon\"", "e.toml:16:", "far"),
         (format!("prices = \"missing.toml\"\n{valid}"), "e.toml:1:", "missing.toml"),
         (
-            valid.replace("\"kafka\"]", "\"kudu\"]\nprotection = \"synchronous\""),
-            "e.toml:6:",
-            "Kudu",
+            valid.replace("km\"", "km\"\nprovider = true") + "protection = \"synchronous\"",
+            "e.toml:7:",
+            "between a provider and another site",
         ),
         (SITES.to_owned() + &many, "e.toml:356:", "the limit is 50"),
         (SITES.to_owned(), "e.toml:1:", "hadr init --estate"),
@@ -403,7 +425,19 @@ fn starter_has_a_plan() {
     let folder = Folder::new();
     folder.expect("init --estate", 0, "hadr plan estate.toml");
     folder.expect("init --estate", 2, "already exists");
-    folder.expect("plan estate.toml --runs 1", 0, "Provisional");
+    let (_, document) = plan(&folder, &folder.read("estate.toml"), "--runs 1", 0);
+    let today = document["today"]["applications"].as_array().unwrap().iter();
+    let today = Vec::from_iter(today.map(|it| [it["name"].clone(), it["verdict"].clone()]));
+    let missed = ["billing", "analytics"].map(|name| [name, "missed"]);
+    assert_eq!(today, [["events", "provisionally-met"], missed[0], missed[1]]);
+
+    // docs/validation/published-plans.md has the arithmetic.
+    let applications = document["plan"]["applications"].as_array().unwrap().iter();
+    let added = Vec::from_iter(applications.map(|it| it["added_annual_cost"].clone()));
+    assert_eq!(added, [0, 32_918, 94_694]);
+    assert_eq!(document["plan"]["added_annual_cost"], 131_452);
+    let rpo = &result(&document["plan"]["applications"][2], "site-loss")["rpo"]["figure"]["s"];
+    assert_eq!((rpo.as_f64().unwrap() / 360.0).round(), 301.0, "30.1 h");
 }
 
 #[test]

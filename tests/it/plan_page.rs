@@ -9,6 +9,7 @@ use super::cli::Folder;
 
 /// Only synchronous replication loses no writes, and it takes more than 5 ms at this distance.
 const ESTATE: &str = r#"
+synchronous_distance = "1,000 km"
 [[site]]
 name = "Frankfurt <b>"
 [[site]]
@@ -80,13 +81,26 @@ fn plan_leads_with_its_cost_and_caveats() {
             .map(link => link.getAttribute('href')),
         };",
     );
-    let answer = ["Cheapest of the options searched", "Provisional", "scratch: a site loss"];
+    let answer = ["Your targets can be met for", "Provisional", "scratch: a site loss"];
     assert_has(&found["answer"], &answer);
-    assert_has(&found["build"], &["synchronous replication to Madrid", "no copy", "simulated"]);
+    assert_has(&found["build"], &["stretched over Madrid", "Nothing changes", "% of the target"]);
     assert_has(&found["savings"], &["for payments would save", "a year (provisional)"]);
     assert_eq!(found["total"], found["cost"]);
     let files = ["scenarios/payments.toml", "scenarios/scratch.toml", "runbook.md", "plan.json"];
     assert_eq!(found["files"], json!(files));
+}
+
+#[test]
+#[ignore = "run by .ci/run: needs Chromium"]
+fn bars_show_the_share_of_the_target_that_is_used() {
+    let found = inspect(
+        &PLANNED,
+        r"const [rto] = data.plan.applications[0].worst[0].figures;
+        edit(() => (rto.figure = { kind: 'value', s: rto.target_s / 4 }));
+        const bar = document.querySelector('.figures .used');
+        return Math.round((100 * bar.firstChild.offsetWidth) / bar.clientWidth);",
+    );
+    assert_eq!(found, 25);
 }
 
 #[test]
@@ -99,7 +113,8 @@ fn conflicts_and_closest_plan_are_in_both_languages() {
         return [chinese, text('#summary'), document.documentElement.lang];",
     );
     assert_has(&found[0], &["均无法满足目标", "只有同步复制", "最接近的方案"]);
-    let english = ["No option searched meets", "write latency 5", "Madrid", "Closest plan"];
+    let english =
+        ["No option searched meets", "write latency 5", "Madrid", "The closest plan adds"];
     assert_has(&found[1], &english);
     assert_eq!(found[2], "en");
 }
@@ -113,14 +128,14 @@ fn answer_is_no_surer_than_its_evidence() {
         return [
           edit(() => (plan.verdict = 'met')),
           edit(() => (search.is_complete = false)),
-          edit(() => (search.least_possible_cost = 1234)),
+          edit(() => (search.least_possible_cost = data.today.annual_cost + 1234)),
           edit(() => Object.assign(data, { plan: null, status: 'undecided' })),
           text('#build'),
         ];",
     );
-    assert_has(&found[0], &["Confirmed on fresh seeds"]);
+    assert_has(&found[0], &["times on fresh seeds"]);
     assert_has(&found[1], &["Provisional: there are too many combinations"]);
-    assert_has(&found[2], &["Provisional: a cheaper plan, for 1,234"]);
+    assert_has(&found[2], &["Provisional: a cheaper plan, which adds 1,234"]);
     assert_has(&found[3], &["Undecided"]);
     assert_eq!(found[4], "");
 }

@@ -79,7 +79,7 @@ fn interrupted_plan_reports_screened_candidate_and_resumes() {
     folder.file("e.toml", &events(["4 h", "1 min"]));
     let (screen, _) = interrupt_after_first_answer(&folder, "plan e.toml");
     assert!(screen.contains("passed only its screening runs"), "{screen}");
-    assert!(!screen.contains("Costliest target"), "{screen}");
+    assert!(!screen.contains("What decides the design"), "{screen}");
     assert!(folder.read("junit.xml").contains("type=\"inconclusive\""));
     // The command in the runbook must repeat the runs behind the figures.
     let runbook = folder.read("out/runbook.md");
@@ -99,7 +99,7 @@ fn interrupted_plan_reports_screened_candidate_and_resumes() {
 fn interrupt_before_any_answer_keeps_earlier_files() {
     let folder = Folder::new();
     folder.file("e.toml", &events(["4 h", "1 min"]));
-    folder.expect("plan e.toml --runs 1 --out out", 0, "Cheapest");
+    folder.expect("plan e.toml --runs 1 --out out", 0, "Your targets");
     let files = || ["out/plan.json", "out/report.html", "out/runbook.md"].map(|it| folder.read(it));
     let earlier = files();
 

@@ -229,6 +229,7 @@ fn layouts(systems: Systems, configuration: &Configuration, km: u64) -> [DesignP
         has_kafka_on_zookeeper: configuration.has_kafka_on_zookeeper,
         operators: Operators::default(),
         settings: &configuration.settings,
+        planned: Default::default(),
     })
 }
 

@@ -8,9 +8,11 @@ use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;
-use crate::choice::{Choice, Links, REMOTE, RemoteBackups, Resumption, SiteSetup};
-use crate::design::{Shape, System};
-use crate::estate::{Application, Estate, Measure, Targets};
+use crate::choice::{Choice, Resumption};
+use crate::design::{Home, REGION_KM, Shape, Standby, System};
+use crate::estate::{Application, Cluster, Estate, Measure, Targets};
+use crate::setup::SiteSetup;
+use crate::traffic::{Crossings, Links};
 
 const fn minutes(count: u64) -> SimDuration {
     SimDuration::from_secs(60 * count)
@@ -36,28 +38,27 @@ const RETENTION_DAYS: [u64; 6] = [7, 14, 30, 90, 180, 365];
 pub(crate) const FIRST_COPY: SimDuration = minutes(30 * 24 * 60);
 /// The length of `main-isolated`.
 pub(crate) const ISOLATION: SimDuration = minutes(30);
+/// The length of `long-isolation`.
+pub(crate) const LONG_ISOLATION: SimDuration = minutes(180);
 /// The time after which operators act in `files-deleted` and `ransomware`.
 pub(crate) const LOGICAL_RESPONSE: SimDuration = minutes(5);
 /// From the first to the third failed health check.
 pub(crate) const DETECTION: SimDuration = minutes(1);
 /// The longest time that DistCp or a Kudu backup waits for its containers.
 const JOB_START: SimDuration = minutes(1);
-/// Backups can wait for a peak to pass, but need spare bandwidth to catch up afterwards.
-const BACKUP_HEADROOM: f64 = 1.25;
+/// The default of `hbase.regionserver.optionalcacheflushinterval`. An object store has only the
+/// edits that were flushed.
+const MEMSTORE_AGE: SimDuration = minutes(60);
 
 pub(crate) fn from_seconds(seconds: f64) -> SimDuration {
     SimDuration::from_nanos(whole(seconds * 1e9))
-}
-
-/// The mean rate of a daily volume.
-pub(crate) fn gbit_s(tb_per_day: f64) -> f64 {
-    tb_per_day * 8_000.0 / 86_400.0
 }
 
 /// The restores that share one bandwidth, because one disaster sends them into one site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Queue {
     Logical,
+    LogicalRemote,
     SiteRebuilt,
     SiteCold,
     RegionRebuilt,
@@ -65,13 +66,19 @@ pub(crate) enum Queue {
 }
 
 impl Queue {
-    pub(crate) const ALL: [Queue; 5] =
-        [Self::Logical, Self::SiteRebuilt, Self::SiteCold, Self::RegionRebuilt, Self::RegionCold];
+    pub(crate) const ALL: [Queue; 6] = [
+        Self::Logical,
+        Self::LogicalRemote,
+        Self::SiteRebuilt,
+        Self::SiteCold,
+        Self::RegionRebuilt,
+        Self::RegionCold,
+    ];
 
     /// The applications in the order of their RTO. Of two equal ones, the smaller goes first.
     pub(crate) fn order(self, estate: &Estate, targets: &[Targets]) -> Vec<usize> {
         let class = match self {
-            Self::Logical => FailureClass::Logical,
+            Self::Logical | Self::LogicalRemote => FailureClass::Logical,
             Self::SiteRebuilt | Self::SiteCold => FailureClass::Site,
             Self::RegionRebuilt | Self::RegionCold => FailureClass::Region,
         };
@@ -84,17 +91,37 @@ impl Queue {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Restore {
     pub(crate) queue: Queue,
-    pub(crate) crosses_link: bool,
+    /// The site of the backups, and that of the servers.
+    pub(crate) from: usize,
+    pub(crate) onto: usize,
+    /// For a stretched cluster: its partner, and how often each byte crosses the link to it.
+    pub(crate) stretched: Option<(usize, f64)>,
 }
 
 impl Restore {
-    pub(crate) fn duration(self, estate: &Estate, data_tb: f64, link_gbit_s: f64) -> SimDuration {
-        let limit = if self.crosses_link { link_gbit_s } else { f64::INFINITY };
-        transfer_time(data_tb, estate.restore_gbit_s().min(limit))
+    /// The sites whose links carry the data. Every link starts at the production site.
+    pub(crate) fn crossed(&self) -> impl Iterator<Item = usize> + use<> {
+        let ends = [self.from, self.onto];
+        ends.into_iter().filter(move |site| *site != 0 && ends[0] != ends[1])
     }
+
+    /// In Gbit/s. Nothing else runs after these disasters, so a restore gets the whole of a link.
+    pub(crate) fn rate(&self, estate: &Estate, delivered: &Links) -> f64 {
+        let replication = self.stretched.map(|(partner, crossings)| delivered[partner] / crossings);
+        let limits = self.crossed().map(|site| delivered[site]).chain(replication);
+        limits.fold(estate.restore_gbit_s(), f64::min)
+    }
+}
+
+/// The bulk transfer that a recovery waits for.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Transfer {
+    Restore(Restore),
+    /// Deleted files are copied out of a snapshot.
+    CopyBack,
 }
 
 /// The copy from which an application resumes.
@@ -110,37 +137,32 @@ pub(crate) enum Source {
 }
 
 impl Source {
-    pub(crate) fn shortest_interval(self) -> SimDuration {
-        match self {
-            Self::Production | Self::Streams => SimDuration::ZERO,
-            Self::CopyJobs | Self::Snapshots => COPY_INTERVALS[COPY_INTERVALS.len() - 1],
-            Self::LocalBackups | Self::RemoteBackups => {
-                BACKUP_INTERVALS[BACKUP_INTERVALS.len() - 1]
-            }
-        }
-    }
-
-    /// The age of the copy at the worst moment. `load` is the share of the link that is in use.
-    pub(crate) fn age(self, interval: SimDuration, load: f64) -> SimDuration {
-        let lag = from_seconds(seconds(interval) * load);
+    /// The age of the copy at the worst moment. `load` is the share of its link that the peak
+    /// takes. What exceeds the link piles up for as long as the peak lasts.
+    pub(crate) fn age(self, estate: &Estate, interval: SimDuration, load: f64) -> SimDuration {
+        let sending = from_seconds(seconds(interval) * load.min(1.0));
+        let backlog = from_seconds(seconds(estate.peak_duration()) * (load - 1.0).max(0.0));
         match self {
             Self::Production => SimDuration::ZERO,
-            Self::Streams => STREAM_LAG,
-            Self::CopyJobs => interval + JOB_START + lag,
+            Self::Streams => STREAM_LAG.saturating_add(backlog),
+            Self::CopyJobs => (interval + JOB_START + sending).saturating_add(backlog),
             Self::Snapshots | Self::LocalBackups => interval,
-            Self::RemoteBackups => interval + lag,
+            Self::RemoteBackups => (interval + sending).saturating_add(backlog),
         }
     }
 
-    /// The highest load at which the shortest interval meets `limit`, if any does.
-    pub(crate) fn load_max(self, limit: SimDuration) -> Option<f64> {
-        let interval = self.shortest_interval();
-        let (idle, full) = (self.age(interval, 0.0), self.age(interval, 1.0));
-        match full <= limit {
-            true => Some(1.0),
-            false => {
-                (idle <= limit).then(|| seconds(limit.saturating_sub(idle)) / seconds(interval))
-            }
+    /// The highest load at which the copy is no older than `limit`, if there is one.
+    pub(crate) fn load_max(
+        self,
+        estate: &Estate,
+        interval: SimDuration,
+        limit: SimDuration,
+    ) -> Option<f64> {
+        let [idle, full] = [0.0, 1.0].map(|load| self.age(estate, interval, load));
+        if full <= limit {
+            Some(1.0 + seconds(limit.saturating_sub(full)) / seconds(estate.peak_duration()))
+        } else {
+            (idle <= limit).then(|| seconds(limit.saturating_sub(idle)) / seconds(interval))
         }
     }
 }
@@ -148,37 +170,78 @@ impl Source {
 /// How an application recovers from one disaster.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Route {
-    /// The least RTO without the restore.
+    /// The least RTO without the transfer.
     pub(crate) fixed: SimDuration,
+    /// The part of `fixed` in which operators work. Runs take up to about twice as long.
+    pub(crate) manual: SimDuration,
     /// The part of `fixed` in which a small standby gets its servers.
     pub(crate) scale_up: SimDuration,
-    pub(crate) restore: Option<Restore>,
+    pub(crate) transfer: Option<Transfer>,
     pub(crate) source: Source,
+    /// The least time for which an isolated site keeps accepting writes that no copy gets.
+    pub(crate) unfenced: SimDuration,
+    /// The age of the edits that are lost because they were not yet in the object store.
+    pub(crate) unflushed: SimDuration,
 }
 
 impl Route {
     const fn taking(fixed: SimDuration, source: Source) -> Route {
-        Route { fixed, scale_up: SimDuration::ZERO, restore: None, source }
+        let zero = SimDuration::ZERO;
+        let transfer = None;
+        Route {
+            fixed,
+            manual: zero,
+            scale_up: zero,
+            transfer,
+            source,
+            unfenced: zero,
+            unflushed: zero,
+        }
     }
 
-    const fn restoring(self, queue: Queue, crosses_link: bool) -> Route {
-        Route { restore: Some(Restore { queue, crosses_link }), ..self }
+    pub(crate) const fn restore(&self) -> Option<Restore> {
+        match self.transfer {
+            Some(Transfer::Restore(restore)) => Some(restore),
+            Some(Transfer::CopyBack) | None => None,
+        }
+    }
+
+    /// The least RPO beyond the age of the source.
+    pub(crate) fn other_loss(&self) -> SimDuration {
+        self.unfenced + self.unflushed
+    }
+
+    /// What a figure may reach under `target`. A bulk transfer is computed from assumed rates, so
+    /// an RTO that has one keeps a margin.
+    pub(crate) fn limit(
+        &self,
+        estate: &Estate,
+        measure: Measure,
+        target: SimDuration,
+    ) -> SimDuration {
+        let has_margin =
+            measure == Measure::Rto && self.transfer.is_some() && target != SimDuration::MAX;
+        let usable_ppm = whole(1e6 * (1.0 - estate.options.margin));
+        if has_margin { target.scaled(usable_ppm, 1_000_000) } else { target }
     }
 }
 
-/// The time to fill the copies that cross a link, with the bandwidth that the daily change leaves.
-pub(crate) fn first_copy_time(
-    deployments: &[Deployment<'_>],
-    link: usize,
-    gbit_s: f64,
-) -> SimDuration {
-    let copied_tb = deployments.iter().map(|deployment| {
-        let copies = deployment.copies_by_link().filter(|(own, _)| *own == link).count();
-        copies as f64 * deployment.application.data_tb
-    });
-    let mean_gbit_s: f64 =
-        deployments.iter().map(|deployment| deployment.mean_link_use()[link]).sum();
-    transfer_time(copied_tb.sum(), gbit_s - mean_gbit_s)
+/// What the simulation of a design depends on, apart from its intervals and bandwidths.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Variant {
+    pub(crate) shape: Shape,
+    /// An index into the estate's configurations.
+    pub(crate) configuration: usize,
+    /// 0 without a witness.
+    pub(crate) witness_km: u64,
+}
+
+impl Variant {
+    /// The part that determines write latency.
+    pub(crate) fn synchronous_part(self) -> Variant {
+        let witness_km = if self.shape.is_stretched() { self.witness_km } else { 0 };
+        Variant { shape: self.shape.synchronous_part(), witness_km, ..self }
+    }
 }
 
 /// One application, deployed with one choice of protection.
@@ -190,46 +253,131 @@ pub(crate) struct Deployment<'a> {
     pub(crate) choice: Choice,
 }
 
-impl Deployment<'_> {
+impl<'a> Deployment<'a> {
+    pub(crate) fn all(
+        estate: &'a Estate,
+        setup: &'a SiteSetup,
+        choices: &[Choice],
+    ) -> Vec<Deployment<'a>> {
+        let pairs = estate.applications.iter().zip(choices);
+        pairs
+            .map(|(application, &choice)| Deployment { estate, application, setup, choice })
+            .collect()
+    }
+
+    pub(crate) fn cluster(&self) -> &'a Cluster {
+        &self.estate.clusters[self.application.cluster]
+    }
+
+    pub(crate) const fn is_automatic(&self) -> bool {
+        self.setup.is_automatic && self.choice.is_replicated() && !self.choice.is_kept
+    }
+
+    pub(crate) const fn has_leases(&self) -> bool {
+        self.setup.has_leases && self.choice.is_replicated() && !self.choice.is_kept
+    }
+
+    /// Snapshots cost nothing, so files get them unless their protection stays as it is.
+    pub(crate) const fn has_snapshots(&self) -> bool {
+        let stays = self.choice.is_kept && self.estate.options.describes_today;
+        self.application.systems.has(System::Hdfs) && !stays
+    }
+
     pub(crate) fn shape(&self) -> Shape {
-        self.choice.shape(self.estate, self.application, self.setup)
+        let km = |site: Option<usize>| site.map_or(0, |site| self.estate.sites[site].km);
+        Shape {
+            systems: self.application.systems,
+            home: match self.choice.is_stretched {
+                true => Home::Stretched { km: km(self.setup.partner) },
+                false => Home::SingleSite,
+            },
+            standby: self.choice.standby_kind().map(|kind| Standby {
+                kind,
+                km: km(self.choice.remote_site()),
+                is_automatic: self.is_automatic(),
+                has_leases: self.has_leases(),
+            }),
+            timeouts: self.setup.timeouts,
+        }
+    }
+
+    pub(crate) fn variant(&self) -> Variant {
+        let shape = self.shape();
+        let witness_km = if shape.has_witness() { self.setup.witness_km(self.estate) } else { 0 };
+        Variant { shape, configuration: self.cluster().configuration, witness_km }
+    }
+
+    pub(crate) fn disasters(&self, targets: &Targets) -> impl Iterator<Item = Disaster> + use<> {
+        Disaster::for_design(&self.shape(), self.has_snapshots(), targets)
     }
 
     pub(crate) fn is_outside_region(&self, site: Option<usize>) -> bool {
         site.is_some_and(|site| !self.estate.sites[site].is_in_home_region())
     }
 
+    /// The site whose link a source's data crosses, if any.
+    pub(crate) fn link_of(&self, source: Source) -> Option<usize> {
+        match source {
+            Source::Streams | Source::CopyJobs => {
+                self.choice.standby_site.filter(|site| !self.shares_store_with(*site))
+            }
+            Source::RemoteBackups => self.choice.backup_site(),
+            Source::Production | Source::Snapshots | Source::LocalBackups => None,
+        }
+    }
+
+    /// The intervals that a source may have, longest first. A copy that exists is never made less
+    /// often than today.
+    pub(crate) fn intervals(&self, source: Source) -> impl Iterator<Item = SimDuration> + use<> {
+        let (today, choice) = (&self.application.today, &self.choice);
+        let of_backup = |site: Option<usize>| Some(today.backup_at(site?)?.interval);
+        let standby = today.standby.filter(|standby| Some(standby.site) == choice.standby_site);
+        let (existing, usual): (_, &'static [SimDuration]) = match source {
+            Source::Production | Source::Streams => (None, &COPY_INTERVALS[..1]),
+            Source::CopyJobs => (standby.and_then(|standby| standby.interval), &COPY_INTERVALS),
+            Source::Snapshots => (None, &COPY_INTERVALS[1..]),
+            Source::LocalBackups => (of_backup(Some(0)), &BACKUP_INTERVALS),
+            Source::RemoteBackups => (of_backup(choice.backup_site()), &BACKUP_INTERVALS),
+        };
+        let is_kept = choice.is_kept;
+        let is_allowed = move |interval: &SimDuration| {
+            existing.is_none_or(|existing| !is_kept && *interval < existing)
+        };
+        existing.into_iter().chain(usual.iter().copied().filter(is_allowed))
+    }
+
     /// `None` if no copy of the data survives.
     pub(crate) fn route(&self, disaster: Disaster) -> Option<Route> {
         let (choice, unaided) =
             (&self.choice, Route::taking(SimDuration::ZERO, Source::Production));
+        let keeps_quorum_without_region = self.is_outside_region(self.setup.partner)
+            && REGION_KM < self.setup.witness_km(self.estate);
         match disaster {
-            Disaster::SiteLoss | Disaster::Isolation if choice.is_stretched => Some(unaided),
-            Disaster::SiteLoss => self.after_loss(Queue::SiteRebuilt, Queue::SiteCold),
-            Disaster::RegionLoss
-                if choice.is_stretched && self.is_outside_region(self.setup.partner) =>
+            Disaster::SiteLoss | Disaster::Isolation | Disaster::LongIsolation
+                if choice.is_stretched =>
             {
                 Some(unaided)
             }
-            Disaster::RegionLoss => self
-                .after_loss(Queue::RegionRebuilt, Queue::RegionCold)
-                .filter(|_| self.is_outside_region(self.setup.remote)),
-            Disaster::Isolation => Some(self.during_isolation()),
+            Disaster::SiteLoss => self.after_loss(Queue::SiteRebuilt, Queue::SiteCold, |_| true),
+            Disaster::RegionLoss if choice.is_stretched && keeps_quorum_without_region => {
+                Some(unaided)
+            }
+            Disaster::RegionLoss => {
+                let survives = |site| self.is_outside_region(Some(site));
+                self.after_loss(Queue::RegionRebuilt, Queue::RegionCold, survives)
+            }
+            Disaster::Isolation => Some(self.during_isolation(ISOLATION)),
+            Disaster::LongIsolation | Disaster::LongIsolationAwaited => {
+                Some(self.during_isolation(LONG_ISOLATION))
+            }
             Disaster::StandbyLoss if choice.resumption == Resumption::ActiveActive => {
-                Some(self.failover())
+                choice.standby_site.map(|site| self.failover(site))
             }
-            Disaster::FilesDeleted => {
-                let deleted_tb = self.application.data_tb * self.estate.deleted_percent() / 100.0;
-                let copy_back = transfer_time(deleted_tb, self.estate.copy_gbit_s());
-                Some(Route::taking(copy_back.saturating_add(LOGICAL_RESPONSE), Source::Snapshots))
-            }
-            Disaster::Ransomware => {
-                let is_local = choice.has_local_backups;
-                let source = if is_local { Source::LocalBackups } else { Source::RemoteBackups };
-                let route =
-                    Route::taking(LOGICAL_RESPONSE, source).restoring(Queue::Logical, !is_local);
-                (is_local || choice.remote_backups == RemoteBackups::Immutable).then_some(route)
-            }
+            Disaster::FilesDeleted => Some(Route {
+                transfer: Some(Transfer::CopyBack),
+                ..Route::taking(LOGICAL_RESPONSE, Source::Snapshots)
+            }),
+            Disaster::Ransomware => self.after_ransomware(),
             Disaster::NameNodeHost
             | Disaster::BrokerHost
             | Disaster::RegionServerHost
@@ -239,100 +387,145 @@ impl Deployment<'_> {
             | Disaster::ResourceManagerHost
             | Disaster::RackLoss
             | Disaster::PartnerLoss
+            | Disaster::PartnerCut
             | Disaster::StandbyLoss
             | Disaster::WitnessLoss => Some(unaided),
         }
+    }
+
+    pub(crate) fn deleted_tb(&self) -> f64 {
+        self.application.data_tb * self.estate.deleted_percent() / 100.0
+    }
+
+    /// The time to copy the deleted files back. `spare` is what the link to the partner has left.
+    pub(crate) fn copy_back(&self, spare: Option<f64>) -> SimDuration {
+        transfer_time(self.deleted_tb(), self.copy_back_gbit_s(spare))
+    }
+
+    pub(crate) fn copy_back_gbit_s(&self, spare: Option<f64>) -> f64 {
+        self.estate.copy_gbit_s().min(spare.unwrap_or(f64::INFINITY))
     }
 
     /// The median of a sum of log-normal times is at least the sum of their medians. Only the fence
     /// and the redirect are needed by every service.
     fn manual_failover(&self) -> SimDuration {
         let operators = &self.estate.options.operators;
-        DETECTION + operators.response + operators.decision + operators.step.times(2)
+        operators.response + operators.decision + operators.step.times(2)
     }
 
-    fn failover_time(&self) -> SimDuration {
-        if self.setup.is_automatic { DETECTION } else { self.manual_failover() }
-    }
-
-    fn failover(&self) -> Route {
+    fn failover(&self, site: usize) -> Route {
         let scale_up = match self.choice.resumption == Resumption::SmallStandby {
-            true => self.estate.prices.recovery.provision,
+            true => self.estate.provision(site),
             false => SimDuration::ZERO,
         };
-        let has_files = self.application.systems.has(System::Hdfs);
-        let source = if has_files { Source::CopyJobs } else { Source::Streams };
-        Route { scale_up, ..Route::taking(self.failover_time() + scale_up, source) }
-    }
-
-    fn after_loss(&self, rebuilt: Queue, cold: Queue) -> Option<Route> {
-        let times = &self.estate.prices.recovery;
-        let from_backups = |fixed| Route::taking(fixed, Source::RemoteBackups);
-        if self.choice.is_replicated() {
-            Some(self.failover())
-        } else if self.choice.resumption == Resumption::ColdSite {
-            let work =
-                self.manual_failover() + self.estate.options.operators.preparation().times(3);
-            Some(from_backups(work + times.provision).restoring(cold, false))
-        } else {
-            let route = from_backups(times.rebuild_site).restoring(rebuilt, true);
-            self.choice.has_remote_backups().then_some(route)
+        let systems = self.application.systems;
+        let source = if systems.has(System::Hdfs) { Source::CopyJobs } else { Source::Streams };
+        let manual = if self.is_automatic() { SimDuration::ZERO } else { self.manual_failover() };
+        let has_memstores = self.shares_store_with(site) && systems.has(System::Hbase);
+        let unflushed = if has_memstores { MEMSTORE_AGE } else { SimDuration::ZERO };
+        Route {
+            manual,
+            scale_up,
+            unflushed,
+            ..Route::taking(DETECTION + manual + scale_up, source)
         }
     }
 
-    fn during_isolation(&self) -> Route {
-        if !self.choice.is_replicated() || ISOLATION <= self.failover_time() {
-            return Route::taking(ISOLATION, Source::Production);
+    fn cold_start(&self, site: usize) -> Route {
+        let manual = self.manual_failover() + self.estate.options.operators.preparation().times(3);
+        let fixed = DETECTION + manual + self.estate.provision(site);
+        Route { manual, ..Route::taking(fixed, Source::RemoteBackups) }
+    }
+
+    fn restoring(&self, queue: Queue, from: usize, onto: usize) -> Option<Transfer> {
+        let crossings = Crossings::of(self.application.systems).of_bulk;
+        // A site that is rebuilt alone gets its second half only afterwards.
+        let fills_both_halves = self.choice.is_stretched && queue == Queue::Logical;
+        let stretched = self.setup.partner.filter(|_| fills_both_halves).map(|it| (it, crossings));
+        Some(Transfer::Restore(Restore { queue, from, onto, stretched }))
+    }
+
+    fn after_loss(
+        &self,
+        rebuilt: Queue,
+        cold: Queue,
+        survives: impl Fn(usize) -> bool,
+    ) -> Option<Route> {
+        if let Some(site) = self.choice.standby_site.filter(|site| survives(*site)) {
+            return Some(self.failover(site));
         }
-        // Streams deliver their backlog when the site returns.
-        let route = self.failover();
-        let source =
-            if route.source == Source::Streams { Source::Production } else { route.source };
-        Route { source, ..route }
+        let site = self.choice.backup_site().filter(|site| survives(*site))?;
+        Some(match self.choice.resumption == Resumption::ColdSite {
+            true => Route { transfer: self.restoring(cold, site, site), ..self.cold_start(site) },
+            false => Route {
+                transfer: self.restoring(rebuilt, site, 0),
+                ..Route::taking(self.estate.prices.recovery.rebuild_site, Source::RemoteBackups)
+            },
+        })
     }
 
-    /// The bandwidth that it takes of each link. Replication must keep up with the peak.
-    pub(crate) fn link_use(&self) -> Links {
-        self.link_use_at(self.estate.options.peak_factor, BACKUP_HEADROOM)
-    }
-
-    pub(crate) fn mean_link_use(&self) -> Links {
-        self.link_use_at(1.0, 1.0)
-    }
-
-    /// The bandwidth that it takes of each link to finish the first copy within `limit`. The daily
-    /// change flows meanwhile, at its mean rate.
-    pub(crate) fn first_copy_use(&self, limit: Option<SimDuration>) -> Links {
-        let days = limit.map_or(f64::INFINITY, |limit| seconds(limit) / 86_400.0);
-        let mut used = self.mean_link_use();
-        for (link, _) in self.copies_by_link() {
-            used[link] += gbit_s(self.application.data_tb / days);
+    fn after_ransomware(&self) -> Option<Route> {
+        let at_home = |site, source| Route {
+            transfer: self.restoring(Queue::Logical, site, 0),
+            ..Route::taking(LOGICAL_RESPONSE, source)
+        };
+        if self.choice.has_local_backups {
+            return Some(at_home(0, Source::LocalBackups));
         }
-        used
-    }
-
-    fn link_use_at(&self, replication_factor: f64, backup_factor: f64) -> Links {
-        let (mut used, mean) = ([0.0; 2], gbit_s(self.application.daily_change_tb));
-        for (link, copies) in self.copies_by_link() {
-            used[link] += mean * if copies { replication_factor } else { backup_factor };
+        let site = self.choice.remote_backups.filter(|backups| backups.is_immutable)?.site;
+        if !self.choice.restores_remotely {
+            return Some(at_home(site, Source::RemoteBackups));
         }
-        used
+
+        // The applications move as after a site loss, but onto servers that must first be filled.
+        let start =
+            if self.choice.is_replicated() { self.failover(site) } else { self.cold_start(site) };
+        Some(Route {
+            fixed: LOGICAL_RESPONSE + start.fixed,
+            transfer: self.restoring(Queue::LogicalRemote, site, site),
+            source: Source::RemoteBackups,
+            unflushed: SimDuration::ZERO,
+            ..start
+        })
     }
 
-    /// The link of each copy in another site, and whether it is a replica rather than a backup.
-    pub(crate) fn copies_by_link(&self) -> impl Iterator<Item = (usize, bool)> {
-        let copies = [
-            self.choice.is_stretched.then(|| (self.setup.partner_link(), true)),
-            self.choice.is_replicated().then_some((REMOTE, true)),
-            self.choice.has_remote_backups().then_some((REMOTE, false)),
-        ];
-        copies.into_iter().flatten()
+    fn during_isolation(&self, duration: SimDuration) -> Route {
+        let failover = self.choice.standby_site.map(|site| self.failover(site));
+        let is_in_time = |route: &Route| route.fixed.saturating_sub(route.scale_up) < duration;
+        let Some(route) = failover.filter(is_in_time) else {
+            return Route::taking(duration, Source::Production);
+        };
+        // Streams deliver their backlog when the site returns, and so does a RegionServer.
+        if route.source == Source::Streams {
+            return Route { source: Source::Production, unflushed: SimDuration::ZERO, ..route };
+        }
+
+        let operators = &self.estate.options.operators;
+        let is_closed_by_staff = !self.is_automatic() && !self.shape().needs_lease_agent();
+        let unfenced = match is_closed_by_staff {
+            true => DETECTION + operators.response + operators.step,
+            false => SimDuration::ZERO,
+        };
+        Route { unfenced, ..route }
     }
 
-    /// Long enough to reach back to before a corruption that is noticed late.
-    pub(crate) fn retention(&self) -> SimDuration {
+    /// A new backup reaches back to before a corruption that is noticed late.
+    pub(crate) fn retention(&self, site: usize) -> SimDuration {
+        if let Some(existing) = self.application.today.backup_at(site) {
+            return existing.retention;
+        }
         let needed = self.estate.options.detect_corruption + BACKUP_INTERVALS[0];
         let mut usual = RETENTION_DAYS.into_iter().map(|days| minutes(days * 24 * 60));
         usual.find(|time| needed <= *time).unwrap_or(needed).max(self.application.retention)
+    }
+
+    /// Every site that keeps its backups, and whether they are immutable there.
+    pub(crate) fn backups(&self) -> impl Iterator<Item = (usize, bool)> + use<> {
+        let (today, choice) = (&self.application.today, &self.choice);
+        let local = (choice.has_local_backups || today.local_backup.is_some())
+            .then_some((0, choice.has_local_backups));
+        let remote = choice.remote_backups.map(|backups| (backups.site, backups.is_immutable));
+        let other = today.remote_backup.filter(|it| Some(it.site) != choice.backup_site());
+        [local, other.map(|it| (it.site, it.is_immutable)), remote].into_iter().flatten()
     }
 }

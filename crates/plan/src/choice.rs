@@ -1,12 +1,14 @@
-//! The options of the search: what the estate builds, and how each application uses it.
+//! The options of the search for one application.
 
 use serde::Serialize;
 
-use crate::design::{Home, Shape, Standby, StandbyKind, System, Timeouts};
+use crate::design::{StandbyKind, System};
 use crate::estate::{Application, Estate};
+use crate::setup::SiteSetup;
+use crate::traffic::Links;
 
 /// The strongest mechanism that protects an application.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Protection {
     None,
@@ -34,69 +36,6 @@ impl Protection {
 /// The compute capacity of a standby that is scaled up only after a disaster.
 pub(crate) const SMALL_STANDBY: f64 = 0.25;
 
-/// The sites and failover rules that all applications share. Sites are indexes into the estate's.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct SiteSetup {
-    /// The other half of the stretched clusters.
-    pub(crate) partner: Option<usize>,
-    /// The site of the standbys and of the off-site backups.
-    pub(crate) remote: Option<usize>,
-    /// Whether clusters run there.
-    pub(crate) has_standbys: bool,
-    pub(crate) is_automatic: bool,
-    pub(crate) has_leases: bool,
-    pub(crate) timeouts: Timeouts,
-}
-
-/// The bandwidths to the remote site and to the partner, in Gbit/s. A metro link has no limit. If
-/// both are one site, only the first counts.
-pub(crate) type Links = [f64; 2];
-pub(crate) const REMOTE: usize = 0;
-pub(crate) const PARTNER: usize = 1;
-
-impl SiteSetup {
-    /// Simple setups come first, so that they win ties.
-    pub(crate) fn all(estate: &Estate, timeouts: [Timeouts; 2]) -> Vec<SiteSetup> {
-        let sites = || [None].into_iter().chain((1..estate.sites.len()).map(Some));
-        let mut failovers = vec![(false, false, false), (true, false, true), (true, true, true)];
-        // Without leases, an isolated site keeps accepting writes after its users have left.
-        if estate.options.allows_divergence {
-            failovers.extend([(true, false, false), (true, true, false)]);
-        }
-
-        let mut setups = Vec::new();
-        for timeouts in timeouts {
-            let partners = sites()
-                .filter(|site| site.is_none_or(|at| estate.can_stretch_to(&estate.sites[at])));
-            for (partner, remote) in partners.flat_map(|one| sites().map(move |two| (one, two))) {
-                let usable = failovers.iter().filter(|(runs, ..)| !runs || remote.is_some());
-                setups.extend(usable.map(|&(has_standbys, is_automatic, has_leases)| SiteSetup {
-                    partner,
-                    remote,
-                    has_standbys,
-                    is_automatic,
-                    has_leases,
-                    timeouts,
-                }));
-            }
-        }
-        setups
-    }
-
-    pub(crate) const fn has_witness(&self) -> bool {
-        self.partner.is_some() || self.has_leases
-    }
-
-    /// The site at the end of each of the [`Links`].
-    pub(crate) fn link_sites(&self) -> [Option<usize>; 2] {
-        [self.remote, self.partner.filter(|_| self.partner != self.remote)]
-    }
-
-    pub(crate) fn partner_link(&self) -> usize {
-        if self.partner == self.remote { REMOTE } else { PARTNER }
-    }
-}
-
 /// How an application resumes when its production clusters are gone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Resumption {
@@ -109,83 +48,171 @@ pub(crate) enum Resumption {
     ActiveActive,
 }
 
-/// The backups at the remote site. Those in the production site serve only against logical
-/// disasters, so they are always immutable.
+/// The backups in another site on which an application relies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum RemoteBackups {
-    None,
-    Immutable,
-    Mutable,
+pub(crate) struct RemoteBackups {
+    pub(crate) site: usize,
+    pub(crate) is_immutable: bool,
 }
 
-/// The protection of one application. Its intervals follow from its targets and the link's load.
+/// The protection of one application. Its intervals follow from its targets and the links' loads.
+/// Today's copies remain even if it does not rely on them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Choice {
+    /// Whether this is today's protection, with today's intervals and a manual failover.
+    pub(crate) is_kept: bool,
     pub(crate) is_stretched: bool,
     pub(crate) resumption: Resumption,
+    /// Set if it resumes on a running standby.
+    pub(crate) standby_site: Option<usize>,
+    /// Backups in the production site serve only against logical disasters, so they are immutable.
     pub(crate) has_local_backups: bool,
-    pub(crate) remote_backups: RemoteBackups,
+    pub(crate) remote_backups: Option<RemoteBackups>,
+    /// Whether the backups are restored in their own site after ransomware, and not over the link.
+    pub(crate) restores_remotely: bool,
+}
+
+/// Today's site comes first, so that it wins ties.
+fn distinct(today: Option<usize>, new: Option<usize>) -> impl Iterator<Item = usize> + Clone {
+    today.into_iter().chain(new.filter(|_| new != today))
 }
 
 impl Choice {
+    pub(crate) fn kept(application: &Application) -> Choice {
+        let today = &application.today;
+        Choice {
+            is_kept: true,
+            is_stretched: false,
+            resumption: today.standby.map_or(Resumption::Rebuild, |_| Resumption::Standby),
+            standby_site: today.standby_site(),
+            has_local_backups: today.local_backup.is_some_and(|backup| backup.is_immutable),
+            remote_backups: today
+                .remote_backup
+                .map(|it| RemoteBackups { site: it.site, is_immutable: it.is_immutable }),
+            restores_remotely: false,
+        }
+    }
+
     /// The choices that `setup` has the sites for. Simple ones come first, so that they win ties.
-    pub(crate) fn all(application: &Application, setup: &SiteSetup) -> Vec<Choice> {
+    pub(crate) fn all(
+        estate: &Estate,
+        application: &Application,
+        setup: &SiteSetup,
+    ) -> Vec<Choice> {
         use Resumption::{ActiveActive, ColdSite, Rebuild, SmallStandby, Standby};
-        let mut choices = Vec::new();
+        let today = &application.today;
+        let standby_sites = distinct(today.standby_site(), setup.standby);
+        let standbys = standby_sites
+            .flat_map(|site| [Standby, SmallStandby, ActiveActive].map(|it| (it, Some(site))));
+        let mut resumptions = vec![(Rebuild, None), (ColdSite, None)];
+        // An application that has a standby should use it, even if its targets do not need one.
+        resumptions.splice(if today.standby.is_some() { 0..0 } else { 2..2 }, standbys);
+
+        let mut backups = Vec::from_iter(today.remote_backup.is_none().then_some(None));
+        for site in distinct(today.backup_site(), setup.backups) {
+            let kinds: &[bool] = match today.backup_at(site) {
+                None => &[true, false],
+                Some(backup) if backup.is_immutable => &[true],
+                Some(_) => &[false, true],
+            };
+            backups.extend(
+                kinds.iter().map(|&is_immutable| Some(RemoteBackups { site, is_immutable })),
+            );
+        }
+
+        let kept = Choice::kept(application);
+        let mut choices = vec![kept, Choice { restores_remotely: true, ..kept }];
         for is_stretched in [false, true] {
-            for resumption in [Rebuild, ColdSite, Standby, SmallStandby, ActiveActive] {
-                for remote_backups in
-                    [RemoteBackups::None, RemoteBackups::Immutable, RemoteBackups::Mutable]
-                {
-                    choices.extend([false, true].map(|has_local_backups| Choice {
+            for &(resumption, standby_site) in &resumptions {
+                for &remote_backups in &backups {
+                    let restores = [(false, false), (false, true), (true, false)];
+                    choices.extend(restores.map(|(has_local_backups, restores_remotely)| Choice {
+                        is_kept: false,
                         is_stretched,
                         resumption,
+                        standby_site,
                         has_local_backups,
                         remote_backups,
+                        restores_remotely,
                     }));
                 }
             }
         }
-        choices.retain(|choice| choice.is_possible(application, setup));
+        choices.retain(|choice| {
+            choice.is_possible(estate, application, setup)
+                && application.protections.contains(&choice.protection(application))
+        });
         choices
     }
 
-    fn is_possible(&self, application: &Application, setup: &SiteSetup) -> bool {
-        // Every Kudu voter stores the data, so a witness cannot be one.
-        let can_stretch = setup.partner.is_some() && !application.systems.has(System::Kudu);
-        let is_apart = !self.is_stretched || setup.partner != setup.remote;
+    pub(crate) fn is_possible(
+        &self,
+        estate: &Estate,
+        application: &Application,
+        setup: &SiteSetup,
+    ) -> bool {
+        let (cluster, today) = (&estate.clusters[application.cluster], &application.today);
+        // Every Kudu voter stores the data, so the third site must be more than a witness.
+        let can_stretch = setup.partner.is_some()
+            && (setup.third.is_some() || !cluster.systems.has(System::Kudu))
+            && !cluster.is_in_object_store;
+        let site = self.remote_site();
+        let is_apart = !self.is_stretched || site != setup.partner;
+        let is_at_todays_standby = site.is_some() && site == today.standby_site();
         let can_resume = match self.resumption {
             Resumption::Rebuild => true,
-            Resumption::ColdSite => self.has_remote_backups() && is_apart,
-            Resumption::Standby => setup.has_standbys && is_apart,
+            Resumption::ColdSite => site.is_some() && is_apart && !is_at_todays_standby,
+            Resumption::Standby => is_apart,
             Resumption::SmallStandby => {
-                setup.has_standbys
-                    && is_apart
+                is_apart
+                    && !is_at_todays_standby
                     && SMALL_STANDBY < application.capacity_after_failover
             }
-            Resumption::ActiveActive => setup.has_standbys && !self.is_stretched,
+            Resumption::ActiveActive => !self.is_stretched && !cluster.is_in_object_store,
         };
+
+        let is_beside_servers = |it: RemoteBackups| it.is_immutable && Some(it.site) == site;
+        let can_restore_remotely = self.remote_backups.is_some_and(is_beside_servers)
+            && !self.has_local_backups
+            && !self.is_stretched;
+        let has_local_today = today.local_backup.is_some_and(|backup| backup.is_immutable);
         can_resume
             && (can_stretch || !self.is_stretched)
-            && (setup.remote.is_some() || !self.has_remote_backups())
-            && application.protections.contains(&self.protection())
+            && (can_restore_remotely || !self.restores_remotely)
+            && (self.has_local_backups || !has_local_today)
     }
 
-    pub(crate) fn has_remote_backups(&self) -> bool {
-        self.remote_backups != RemoteBackups::None
+    /// The site in which it resumes when production is gone, unless that must be rebuilt.
+    pub(crate) fn remote_site(&self) -> Option<usize> {
+        match self.resumption {
+            Resumption::ColdSite => self.backup_site(),
+            Resumption::Rebuild
+            | Resumption::SmallStandby
+            | Resumption::Standby
+            | Resumption::ActiveActive => self.standby_site,
+        }
     }
 
-    pub(crate) fn is_replicated(&self) -> bool {
-        Resumption::SmallStandby <= self.resumption
+    pub(crate) fn backup_site(&self) -> Option<usize> {
+        self.remote_backups.map(|backups| backups.site)
     }
 
-    pub(crate) fn protection(&self) -> Protection {
+    pub(crate) const fn is_replicated(&self) -> bool {
+        self.standby_site.is_some()
+    }
+
+    pub(crate) fn protection(&self, application: &Application) -> Protection {
+        let today = &application.today;
+        let has_backups = self.has_local_backups || self.remote_backups.is_some();
         match self.resumption {
             _ if self.is_stretched => Protection::Synchronous,
             Resumption::ActiveActive => Protection::ActiveActive,
-            Resumption::Standby | Resumption::SmallStandby => Protection::Standby,
-            _ if self.has_local_backups || self.has_remote_backups() => Protection::Backups,
-            Resumption::Rebuild | Resumption::ColdSite => Protection::None,
+            _ if self.is_replicated() || today.standby.is_some() => Protection::Standby,
+            _ if has_backups || !today.is_empty() => Protection::Backups,
+            Resumption::Rebuild
+            | Resumption::ColdSite
+            | Resumption::SmallStandby
+            | Resumption::Standby => Protection::None,
         }
     }
 
@@ -208,35 +235,13 @@ impl Choice {
             Resumption::ActiveActive => application.capacity_after_failover.max(0.5),
         }
     }
-
-    pub(crate) fn shape(
-        &self,
-        estate: &Estate,
-        application: &Application,
-        setup: &SiteSetup,
-    ) -> Shape {
-        let km = |site: Option<usize>| site.map_or(0, |site| estate.sites[site].km);
-        Shape {
-            systems: application.systems,
-            home: match self.is_stretched {
-                true => Home::Stretched { km: km(setup.partner) },
-                false => Home::SingleSite,
-            },
-            standby: self.standby_kind().map(|kind| Standby {
-                kind,
-                km: km(setup.remote),
-                is_automatic: setup.is_automatic && self.is_replicated(),
-                has_leases: setup.has_leases && self.is_replicated(),
-            }),
-            timeouts: setup.timeouts,
-        }
-    }
 }
 
 /// One complete plan.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Candidate {
     pub(crate) setup: SiteSetup,
+    /// The line rates.
     pub(crate) links: Links,
     /// By application.
     pub(crate) choices: Vec<Choice>,

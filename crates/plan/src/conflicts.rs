@@ -1,18 +1,26 @@
 //! Finds the targets that no plan meets together, and the least change that resolves each conflict.
 
+use std::ops::Range;
+
 use hadr_campaign::internal::seconds;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
-use crate::arithmetic::{Deployment, ISOLATION, Source};
+use crate::arithmetic::{BACKUP_INTERVALS, Deployment, LONG_ISOLATION, Variant};
 use crate::choice::Candidate;
 use crate::constraints::Evidence;
-use crate::cost::link_options;
 use crate::design::{Home, Shape, System, Timeouts, one_way_latency};
 use crate::estate::{Estate, Measure, Target, Targets, ladder};
+use crate::links::link_options;
 use crate::outcome::{Cause, Conflict, Limit};
 use crate::search::{Query, Search};
+use crate::traffic::{Traffic, gbit_s};
+
+/// Divided by the square of the number of applications, this limits the conflicts between them
+/// that are worked out exactly. Each needs about as many searches as there are targets, and each
+/// search grows with the applications too.
+const EXACT_CLASHES: usize = 400;
 
 /// One target of the application at an index, and its limit.
 pub(crate) type Member = (usize, Target, SimDuration);
@@ -43,59 +51,105 @@ fn has_plan(search: &Search<'_>, members: &[Member], only: Option<(usize, Protec
     search.has_plan(Query { targets: &targets, only })
 }
 
-/// Reduces targets that have no plan to a set from which none can be left out.
+/// Reduces targets that have no plan beside the `given` ones to a set from which none can be left
+/// out.
 pub(crate) fn minimal(
     search: &Search<'_>,
-    mut members: Vec<Member>,
+    (given, mut members): (&[Member], Vec<Member>),
     only: Option<(usize, Protection)>,
 ) -> Vec<Member> {
+    let has_plan = |members: &[Member]| has_plan(search, &[given, members].concat(), only);
     // A single target is the plainest explanation.
-    if let Some(one) = members.iter().find(|one| !has_plan(search, &[**one], only)) {
+    if let Some(one) = members.iter().find(|one| !has_plan(&[**one])) {
         members = vec![*one];
     }
     for index in (0..members.len()).rev() {
         let member = members.remove(index);
-        if has_plan(search, &members, only) {
+        if has_plan(&members) {
             members.insert(index, member);
         }
     }
     members
 }
 
-/// The least relaxation of one member, by ratio, with which the others have a plan.
-fn remedy(search: &Search<'_>, members: &[Member]) -> Option<(Member, Option<SimDuration>)> {
-    let options = members.iter().enumerate().map(|(index, member @ (_, target, limit))| {
-        let (steps, mut changed) = (ladder(target.measure, *limit), members.to_vec());
-        let first = steps.partition_point(|step| {
-            changed[index].2 = *step;
-            !has_plan(search, &changed, None)
-        });
-        (*member, steps.get(first).copied())
-    });
-    let ratio = |((.., limit), relaxed): &(Member, Option<SimDuration>)| {
-        relaxed.map_or(f64::INFINITY, |relaxed| seconds(relaxed) / seconds(*limit).max(1e-3))
-    };
-    options.min_by(|one, two| ratio(one).total_cmp(&ratio(two)))
+/// Relaxes targets step by step, and records the conflicts that make it do so.
+struct Relaxer<'a> {
+    search: &'a Search<'a>,
+    own: &'a [Targets],
+    targets: Vec<Targets>,
+    clashes: Vec<Clash>,
 }
 
-/// Resolves the conflicts within each application, and then those between them, and then gives the
-/// first copy the time that it needs.
-pub(crate) fn relax(search: &Search<'_>, own: &[Targets]) -> Relaxation {
-    let mut targets = with_first_copy(own, None);
-    let mut clashes = Vec::new();
-    for scope in (0..own.len()).map(|at| at..at + 1).chain(std::iter::once(0..own.len())) {
-        loop {
-            let all = Vec::from_iter(scope.clone().flat_map(|at| members_of(at, &targets[at])));
-            if has_plan(search, &all, None) {
+impl Relaxer<'_> {
+    fn members(&self, scope: Range<usize>) -> Vec<Member> {
+        scope.flat_map(|at| members_of(at, &self.targets[at])).collect()
+    }
+
+    /// What the user gives up with a new limit. A measure that has been relaxed for one class
+    /// costs little more to relax for another.
+    fn sacrifice(&self, (at, target, limit): Member, relaxed: Option<SimDuration>) -> f64 {
+        let conceded = self.targets[at].iter().filter(|(other, now)| {
+            other.measure == target.measure && self.own[at].get(*other) != Some(*now)
+        });
+        let base = conceded.map(|(_, now)| now).fold(limit, SimDuration::max);
+        relaxed.map_or(f64::INFINITY, |relaxed| seconds(relaxed) / seconds(base).max(1e-3))
+    }
+
+    /// The least relaxation of one member with which the others and the `given` ones have a plan.
+    fn remedy(
+        &self,
+        given: &[Member],
+        members: &[Member],
+    ) -> Option<(Member, Option<SimDuration>)> {
+        let options = members.iter().enumerate().map(|(index, member @ (_, target, limit))| {
+            let (steps, mut changed) = (ladder(target.measure, *limit), [members, given].concat());
+            let first = steps.partition_point(|step| {
+                changed[index].2 = *step;
+                !has_plan(self.search, &changed, None)
+            });
+            (*member, steps.get(first).copied())
+        });
+        options.min_by(|one, two| {
+            self.sacrifice(one.0, one.1).total_cmp(&self.sacrifice(two.0, two.1))
+        })
+    }
+
+    /// Resolves up to `count` conflicts by relaxing targets in `scope`, while those of the
+    /// applications in `fixed` stay. Returns `None` if there is no plan even without the former.
+    fn resolve(&mut self, fixed: Range<usize>, scope: Range<usize>, count: usize) -> Option<()> {
+        let given = self.members(fixed);
+        for _ in 0..count {
+            let all = self.members(scope.clone());
+            if has_plan(self.search, &[&given[..], &all].concat(), None) {
                 break;
             }
-            let members = minimal(search, all, None);
-            let Some(remedy @ ((at, target, _), limit)) = remedy(search, &members) else {
-                return Relaxation { targets: None, clashes };
-            };
-            targets[at].set(target, limit);
-            clashes.push(Clash { members, remedy });
+            let members = minimal(self.search, (&given, all), None);
+            let remedy @ ((at, target, _), limit) = self.remedy(&given, &members)?;
+            self.targets[at].set(target, limit);
+            // Beside other targets, the members are only part of a conflict.
+            self.clashes.extend(given.is_empty().then_some(Clash { members, remedy }));
         }
+        Some(())
+    }
+
+    /// Resolves the conflicts within each application, and then those between them. Beyond a
+    /// limit, each application gives way to those with a shorter RTO.
+    fn resolve_all(&mut self) -> Option<()> {
+        let count = self.own.len();
+        (0..count).try_for_each(|at| self.resolve(0..0, at..at + 1, usize::MAX))?;
+        self.resolve(0..0, 0..count, (EXACT_CLASHES / count.pow(2)).max(1))?;
+        (1..count).try_for_each(|at| self.resolve(0..at, at..at + 1, usize::MAX))
+    }
+}
+
+/// Relaxes the targets until there is a plan, and then gives the first copy the time that it needs.
+pub(crate) fn relax(search: &Search<'_>, own: &[Targets]) -> Relaxation {
+    let mut relaxer =
+        Relaxer { search, own, targets: with_first_copy(own, None), clashes: Vec::new() };
+    let is_resolved = relaxer.resolve_all().is_some();
+    let Relaxer { targets, clashes, .. } = relaxer;
+    if !is_resolved {
+        return Relaxation { targets: None, clashes };
     }
     let targets = tightened(search, own, targets);
 
@@ -210,23 +264,25 @@ fn slow_first_copy(search: &Search<'_>, relaxed: &[Targets]) -> Option<Conflict>
     let allowed = relaxed[0].get(Target::FIRST_COPY);
     let asked = Some(estate.first_copy()).filter(|asked| *asked != allowed)?;
     let Candidate { setup, choices, .. } = &search.cheapest(Query::of(relaxed)).candidate?;
-    let uses =
-        Vec::from_iter(estate.applications.iter().zip(choices).map(|(application, choice)| {
-            Deployment { estate, application, setup, choice: *choice }.first_copy_use(asked)
-        }));
+    let deployments = Deployment::all(estate, setup, choices);
+    let days = seconds(asked?) / 86_400.0;
 
-    setup.link_sites().into_iter().enumerate().find_map(|(link, site)| {
-        let (gbit_s, _) = *link_options(estate, site).last()?;
-        let needed: f64 = uses.iter().map(|used| used[link]).sum();
-        let site = estate.sites[site.filter(|_| gbit_s < needed)?].name.clone();
-        let users = Vec::from_iter((0..uses.len()).filter(|at| 0.0 < uses[*at][link]));
+    (1..estate.sites.len()).find_map(|site| {
+        let line_rate = link_options(estate, setup, site).last()?.gbit_s;
+        let traffic = Traffic::sum(deployments.iter().map(|deployment| deployment.traffic(site)));
+        let delivered = line_rate * estate.options.link_efficiency;
+        (asked < Some(traffic.first_copy(estate, delivered, asked).duration)).then_some(())?;
+
+        let needed = traffic.mean + gbit_s((traffic.shippable_tb + traffic.online_tb) / days);
+        let users =
+            Vec::from_iter((0..choices.len()).filter(|at| deployments[*at].uses_link(site)));
         Some(Conflict {
             targets: users.iter().map(|at| limit(estate, *at, Target::FIRST_COPY, asked)).collect(),
             // It is rounded up, so that a link of the stated bandwidth is enough.
             cause: Cause::FirstCopy {
-                site,
-                gbit_s,
-                needed_gbit_s: (needed * 100.0).ceil() / 100.0,
+                site: estate.sites[site].name.clone(),
+                gbit_s: line_rate,
+                needed_gbit_s: (needed / estate.options.link_efficiency * 100.0).ceil() / 100.0,
             },
             remedy: Some(limit(estate, users[0], Target::FIRST_COPY, allowed)),
         })
@@ -242,13 +298,17 @@ fn synchronous_latency(search: &Search<'_>, members: &[Member]) -> Option<Cause>
         sites.filter(|site| !has(Some(FailureClass::Region)) || !site.is_in_home_region());
     let site = usable.next().filter(|_| has(None) && 1 < members.len())?;
     let (km, site) = (site.km, site.name.clone());
-    let systems = estate.applications[members[0].0].systems;
+    let application = &estate.applications[members[0].0];
+    let systems = application.systems;
     let shape =
         Shape { systems, home: Home::Stretched { km }, standby: None, timeouts: Timeouts::Default };
     let round_trip = one_way_latency(km).times(2);
     let is_near =
         members.iter().any(|(_, target, limit)| target.class.is_none() && round_trip < *limit);
-    let simulated = search.constraints.about(shape, Evidence::Firm).write_latency();
+    let configuration = estate.clusters[application.cluster].configuration;
+    let witness_km = if systems.has(System::Kudu) { km } else { estate.options.witness_km };
+    let variant = Variant { shape, configuration, witness_km };
+    let simulated = search.constraints.about(variant, Evidence::Firm).write_latency();
     Some(match simulated.filter(|_| is_near) {
         Some(p99) => Cause::SimulatedLatency { site, km, p99_s: Seconds(p99) },
         None => Cause::SynchronousLatency { site, km, round_trip_s: Seconds(round_trip) },
@@ -268,9 +328,9 @@ fn computed_cause(estate: &Estate, members: &[Member]) -> Cause {
         let data_tb = members.iter().map(|(at, ..)| estate.applications[*at].data_tb).sum();
         let gbit_s = estate.restore_gbit_s();
         let restore_s = Seconds(hadr_campaign::internal::transfer_time(data_tb, gbit_s));
-        let is_enough = members
-            .iter()
-            .any(|member| member.2 < restore_s.0 + crate::arithmetic::LOGICAL_RESPONSE);
+        let least = seconds(restore_s.0.saturating_add(crate::arithmetic::LOGICAL_RESPONSE));
+        let is_enough =
+            members.iter().any(|member| seconds(member.2) * (1.0 - estate.options.margin) < least);
         if is_enough {
             return Cause::RestoreTime { data_tb, gbit_s, restore_s };
         }
@@ -278,15 +338,13 @@ fn computed_cause(estate: &Estate, members: &[Member]) -> Cause {
     if application.is_some_and(|it| it.protections.len() < Protection::ALL.len()) && !has(Logical) {
         Cause::Restricted
     } else if are_all(Measure::Rpo, Logical) {
-        Cause::BackupInterval { shortest_s: Seconds(Source::LocalBackups.shortest_interval()) }
+        Cause::BackupInterval { shortest_s: Seconds(BACKUP_INTERVALS[BACKUP_INTERVALS.len() - 1]) }
     } else if estate.sites.len() == 1 && (has(Site) || has(Region)) {
         Cause::OneSite
     } else if estate.sites.len() == 1 && has(Partition) {
-        Cause::Isolation { duration_s: Seconds(ISOLATION) }
+        Cause::Isolation { duration_s: Seconds(LONG_ISOLATION) }
     } else if has(Region) && estate.sites.iter().all(|site| site.is_in_home_region()) {
         Cause::OneRegion
-    } else if application.is_some_and(|it| it.systems.has(System::Kudu)) && !has(Logical) {
-        Cause::Kudu
     } else {
         Cause::NoOption
     }

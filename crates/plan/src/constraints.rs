@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;
-use crate::choice::{Choice, RemoteBackups};
+use crate::arithmetic::Variant;
+use crate::choice::Choice;
 use crate::design::{Home, Shape, one_way_latency};
 use crate::estate::Measure;
 
-/// Something that ruled out a finalist. It holds for every application with the same shape.
+/// Something that ruled out a finalist. It holds for every application with the same variant.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Constraint {
     Diverges,
@@ -27,8 +28,11 @@ pub(crate) struct Miss {
     /// The strictest target that the runs do not rule out, if there is one.
     pub(crate) least_target: Option<SimDuration>,
     /// Set for a permanent loss, which other backups might prevent.
-    pub(crate) backups: Option<(bool, RemoteBackups)>,
+    pub(crate) backups: Option<Backups>,
 }
+
+/// Whether there are local backups, and the site and immutability of the remote ones.
+pub(crate) type Backups = (bool, Option<crate::choice::RemoteBackups>);
 
 /// The constraints that a search respects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,27 +43,31 @@ pub(crate) enum Evidence {
     All,
 }
 
-/// By shape, each constraint and whether it is firm.
+/// By variant, each constraint and whether it is firm.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Constraints(BTreeMap<Shape, Vec<(Constraint, bool)>>);
+pub(crate) struct Constraints(BTreeMap<Variant, Vec<(Constraint, bool)>>);
 
 impl Constraints {
-    pub(crate) fn add(&mut self, shape: Shape, constraint: Constraint, is_firm: bool) {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn add(&mut self, variant: Variant, constraint: Constraint, is_firm: bool) {
         let is_latency = matches!(constraint, Constraint::WriteLatency(_));
-        let key = if is_latency { shape.synchronous_part() } else { shape };
+        let key = if is_latency { variant.synchronous_part() } else { variant };
         self.0.entry(key).or_default().push((constraint, is_firm));
     }
 
-    pub(crate) fn about(&self, shape: Shape, evidence: Evidence) -> Known<'_> {
-        let [own, synchronous] = [shape, shape.synchronous_part()].map(|key| {
+    pub(crate) fn about(&self, variant: Variant, evidence: Evidence) -> Known<'_> {
+        let [own, synchronous] = [variant, variant.synchronous_part()].map(|key| {
             let constraints = self.0.get(&key).filter(|_| evidence != Evidence::ArithmeticOnly);
             constraints.map_or(&[][..], Vec::as_slice)
         });
-        Known { shape, own, synchronous, evidence }
+        Known { shape: variant.shape, own, synchronous, evidence }
     }
 }
 
-/// The constraints about one shape.
+/// The constraints about one variant.
 pub(crate) struct Known<'a> {
     shape: Shape,
     own: &'a [(Constraint, bool)],

@@ -1,25 +1,38 @@
 //! Turns a finalist that has passed into the plan that reports show.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::TargetVerdict;
 use hadr_campaign::internal::whole;
 use hadr_campaign::recovery::Seconds;
+use hadr_systems::notes::{Note, NoteKind};
 
-use crate::arithmetic::{Deployment, first_copy_time};
-use crate::choice::{RemoteBackups, Resumption};
+use crate::arithmetic::Deployment;
+use crate::choice::Resumption;
 use crate::conflicts::limit;
+use crate::cost::{ApplicationBill, Bill};
 use crate::design::System;
-use crate::estate::{Estate, Measure, Target};
+use crate::estate::{Estate, ExistingBackup, Measure, SiteKind, Target};
 use crate::finalist::{Finalist, Part};
+use crate::links::{link_cost, shipping_price};
 use crate::outcome::{
-    ApplicationPlan, Assumptions, BackupPlan, DisasterResult, Failover, LinkPlan, Plan,
-    RequiredSetting, Saving, SitePlan, SiteRole, StandbyPlan, WriteLatency,
+    ApplicationPlan, Assumptions, BackupPlan, Change, DecidingAssumption, DisasterResult, Failover,
+    LinkPlan, Plan, RequiredSetting, RestorePlan, Saving, SharedAddition, SitePlan, SiteRole,
+    StandbyPlan, WriteLatency,
 };
 use crate::phases::measured;
 use crate::search::Search;
+use crate::setup::Third;
+use crate::traffic::DAY;
 use crate::verdicts::{Passed, Rule};
 use crate::{cost, risks, what_if};
+
+/// What would change the plan.
+#[derive(Default)]
+pub(crate) struct WhatIfs {
+    pub(crate) savings: Vec<Saving>,
+    pub(crate) assumptions: Vec<DecidingAssumption>,
+}
 
 pub(crate) struct Answer<'a> {
     pub(crate) finalist: &'a Finalist<'a>,
@@ -27,11 +40,16 @@ pub(crate) struct Answer<'a> {
     pub(crate) results: &'a [Passed],
     pub(crate) search: &'a Search<'a>,
     pub(crate) rule: &'a Rule,
-    pub(crate) savings: &'a [Saving],
+    pub(crate) what_ifs: &'a WhatIfs,
+    /// An interim plan should not wait for its alternatives to be priced.
+    pub(crate) is_final: bool,
 }
 
 pub(crate) fn assumptions(estate: &Estate) -> Assumptions {
     let (options, times) = (&estate.options, &estate.prices.recovery);
+    let settings = estate.configurations.iter().flat_map(|configuration| &configuration.settings);
+    let mut seen = BTreeSet::new();
+    let own_keys = settings.map(|setting| &setting.key).filter(|key| seen.insert(*key));
     Assumptions {
         operator_response_s: Seconds(options.operators.response),
         operator_decision_s: Seconds(options.operators.decision),
@@ -43,29 +61,52 @@ pub(crate) fn assumptions(estate: &Estate) -> Assumptions {
         restore_gbit_s: estate.restore_gbit_s(),
         copy_gbit_s: estate.copy_gbit_s(),
         peak_factor: options.peak_factor,
+        link_efficiency_percent: percent(options.link_efficiency),
+        margin_percent: percent(options.margin),
+        synchronous_distance_km: options.synchronous_km,
         disk_share_percent: 100.0 * cost::DISK_SHARE,
-        has_kerberos: estate.configuration.has_kerberos,
+        has_kerberos: estate.configurations.iter().any(|it| it.has_kerberos),
         allows_divergence: options.allows_divergence,
-        own_settings: estate.configuration.settings.iter().map(|it| it.key.clone()).collect(),
+        own_settings: own_keys.cloned().collect(),
     }
 }
 
+/// Without the rounding error of the multiplication.
+fn percent(share: f64) -> f64 {
+    (share * 1e8).round() / 1e6
+}
+
+/// A note for each link that hadr had to assume.
+pub(crate) fn assumed_links(estate: &Estate) -> impl Iterator<Item = Note> {
+    estate.sites.iter().filter_map(|site| {
+        let (name, gbit_s) = (&site.name, site.link.filter(|link| link.is_assumed)?.gbit_s);
+        let text = format!(
+            "The estate has copies at {name}, but no [[link]] to it. hadr assumes {gbit_s} Gbit/s, \
+             which just carries them. State the real link."
+        );
+        Some(Note::new(NoteKind::AmbiguousInput, text))
+    })
+}
+
 pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
-    let Answer { finalist: Finalist { candidate, parts }, search, .. } = answer;
+    let Answer { finalist: Finalist { candidate, parts, .. }, search, what_ifs, is_final, .. } =
+        answer;
     let (estate, setup) = (search.estate, &candidate.setup);
     let targets = Vec::from_iter(parts.iter().map(|part| part.targets));
+    let bill = Bill::of(estate, search.costs, candidate, &targets);
     let applications = Vec::from_iter((0..parts.len()).map(|at| {
-        let mut plan = application(answer, at);
-        plan.alternatives = what_if::alternatives(search, &targets, at, plan.protection);
+        let mut plan = application(answer, at, &bill.applications[at]);
+        if *is_final {
+            plan.alternatives = what_if::alternatives(search, &targets, at, plan.protection);
+        }
         plan
     }));
     let sites = sites(answer);
 
-    let mut total = cost::of_setup(estate, setup);
-    total.network = sites.iter().flat_map(|site| &site.link).map(|link| link.annual_cost).sum();
-    let shared_cost = cost::total(&total);
-    applications.iter().for_each(|application| cost::add(&mut total, &application.cost));
-
+    let additions = bill.shared.iter().filter(|(_, is_new)| *is_new).map(|(item, _)| {
+        let site = item.site.map(|site| estate.sites[site].name.clone());
+        SharedAddition { kind: item.kind, site, annual_cost: cost::total(&item.cost) }
+    });
     let relaxed = estate.applications.iter().enumerate().flat_map(|(at, application)| {
         let changed = Target::all().map(|it| (it, targets[at].get(it)));
         let changed =
@@ -73,19 +114,24 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
         changed.into_iter().map(move |(target, now)| limit(estate, at, target, now))
     });
     let verdicts = applications.iter().flat_map(|it| &it.results).map(|result| result.verdict);
+    let has_standbys = applications.iter().any(|application| application.standby.is_some());
+    let has_witness = setup.rents_witness() || setup.third.is_some();
     Plan {
-        annual_cost: cost::total(&total),
+        annual_cost: cost::total(&bill.cost()),
+        added_annual_cost: bill.added(),
         verdict: verdicts.max().unwrap_or(TargetVerdict::Met),
-        cost: total,
-        shared_cost,
-        witness_km: setup.has_witness().then_some(estate.options.witness_km),
-        failover: setup
-            .has_standbys
+        cost: bill.cost(),
+        shared_cost: bill.shared.iter().map(|(item, _)| cost::total(&item.cost)).sum(),
+        shared_additions: additions.collect(),
+        witness_km: has_witness.then(|| setup.witness_km(estate)),
+        witness_stores_data: setup.third.is_some(),
+        failover: has_standbys
             .then_some(Failover { is_automatic: setup.is_automatic, has_leases: setup.has_leases }),
         timeouts: setup.timeouts,
         required_settings: required_settings(answer),
         risks: risks::of(answer, &applications, &sites),
-        costliest_targets: answer.savings.to_vec(),
+        costliest_targets: what_ifs.savings.clone(),
+        deciding_assumptions: what_ifs.assumptions.clone(),
         relaxed_targets: relaxed.collect(),
         sites,
         applications,
@@ -93,129 +139,180 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
 }
 
 fn required_settings(answer: &Answer<'_>) -> Vec<RequiredSetting> {
-    let mut users: BTreeMap<_, Vec<String>> = BTreeMap::new();
+    let mut all = BTreeMap::new();
     for Part { settings, deployment, .. } in &answer.finalist.parts {
+        let own = deployment.estate.configuration_of(deployment.application);
         for setting in settings {
-            let names = users.entry((setting.section, &setting.key, &setting.value)).or_default();
-            names.push(deployment.application.name.clone());
+            let (section, key, value) = (setting.section, &setting.key, &setting.value);
+            let entry = all.entry((section, key, value)).or_insert_with(|| RequiredSetting {
+                section,
+                key: key.clone(),
+                value: value.clone(),
+                applications: Vec::new(),
+                replaces_own: false,
+            });
+            entry.applications.push(deployment.application.name.clone());
+            entry.replaces_own |= own.differs_from(key, value);
         }
     }
-    let own = &answer.search.estate.configuration;
-    Vec::from_iter(users.into_iter().map(|((section, key, value), applications)| RequiredSetting {
-        section,
-        key: key.clone(),
-        value: value.clone(),
-        applications,
-        replaces_own: own.differs_from(key, value),
-    }))
+    all.into_values().collect()
 }
 
-fn sites(answer: &Answer<'_>) -> Vec<SitePlan> {
-    let Answer { finalist: Finalist { candidate, parts }, search: Search { estate, .. }, .. } =
-        answer;
-    let setup = &candidate.setup;
-    let any = |holds: fn(&Part<'_>) -> bool| parts.iter().any(holds);
-    let link = |site: usize| {
-        let link = setup.link_sites().iter().position(|end| *end == Some(site))?;
-        let gbit_s = candidate.links[link];
-        let options = cost::link_options(estate, Some(site));
-        let mean_gbit_s: f64 = parts.iter().map(|part| part.deployment.mean_link_use()[link]).sum();
-        let deployments = Vec::from_iter(parts.iter().map(|part| part.deployment));
-        Some(LinkPlan {
-            gbit_s: gbit_s.is_finite().then_some(gbit_s),
-            existing_gbit_s: estate.sites[site].link.map(|link| link.gbit_s),
-            annual_cost: options.into_iter().find(|option| option.0 == gbit_s)?.1,
-            peak_gbit_s: parts.iter().map(|part| part.deployment.link_use()[link]).sum(),
-            mean_gbit_s,
-            first_copy_s: gbit_s
-                .is_finite()
-                .then(|| Seconds(first_copy_time(&deployments, link, gbit_s))),
-        })
-    };
+/// `None` if no copy needs the link to `site`.
+fn link(Finalist { candidate, network, parts }: &Finalist<'_>, site: usize) -> Option<LinkPlan> {
+    let deployments = || parts.iter().map(|part| &part.deployment);
+    let estate = deployments().find(|deployment| deployment.uses_link(site))?.estate;
+    let (gbit_s, delivered, traffic) =
+        (candidate.links[site], network.delivered[site], network.traffic[site]);
+    let first_copy =
+        traffic.first_copy(estate, delivered, parts[0].targets.get(Target::FIRST_COPY));
+    let copied_tb = deployments().map(|deployment| deployment.copied_tb(site)).sum();
+    Some(LinkPlan {
+        gbit_s,
+        delivered_gbit_s: delivered,
+        existing_gbit_s: estate.sites[site].link.map(|link| link.gbit_s),
+        annual_cost: link_cost(estate, &estate.sites[site], gbit_s)?,
+        peak_gbit_s: traffic.peak,
+        mean_gbit_s: traffic.mean,
+        first_copy_s: Seconds(first_copy.duration),
+        shipped_tb: first_copy.shipped_tb,
+        shipping_price: whole(shipping_price(estate, first_copy.shipped_tb)),
+        catch_up_s: Seconds(traffic.catch_up(DAY, delivered)),
+        full_copy_s: Seconds(traffic.time_to_send(copied_tb, delivered)),
+    })
+}
 
-    let all = estate.sites.iter().enumerate().map(|(at, site)| {
-        let is_remote = setup.remote == Some(at);
-        let has_backups = at == 0 && any(|it| it.deployment.choice.has_local_backups)
-            || is_remote && any(|it| it.deployment.choice.has_remote_backups());
+fn sites(Answer { finalist, search, .. }: &Answer<'_>) -> Vec<SitePlan> {
+    let setup = &finalist.candidate.setup;
+    let all = search.estate.sites.iter().enumerate().map(|(at, site)| {
+        let any = |holds: &dyn Fn(&Deployment<'_>) -> bool| {
+            finalist.parts.iter().any(|part| holds(&part.deployment))
+        };
+        let has_standby = |it: &Deployment<'_>| {
+            [it.choice.standby_site, it.application.today.standby_site()].contains(&Some(at))
+        };
+        let is_cold = |it: &Deployment<'_>| {
+            it.choice.resumption == Resumption::ColdSite && it.choice.remote_site() == Some(at)
+        };
         let roles = [
             (at == 0, SiteRole::Production),
             (setup.partner == Some(at), SiteRole::Partner),
-            (is_remote && setup.has_standbys, SiteRole::Standby),
-            (
-                is_remote && any(|it| it.deployment.choice.resumption == Resumption::ColdSite),
-                SiteRole::ColdSite,
-            ),
-            (has_backups, SiteRole::Backups),
+            (setup.third == Some(Third::Listed(at)), SiteRole::ThirdReplica),
+            (any(&has_standby), SiteRole::Standby),
+            (any(&is_cold), SiteRole::ColdSite),
+            (any(&|it| it.backups().any(|(site, _)| site == at)), SiteRole::Backups),
         ];
         SitePlan {
             name: site.name.clone(),
             km: site.km,
             is_in_home_region: site.is_in_home_region(),
             roles: roles.into_iter().filter(|(has, _)| *has).map(|(_, role)| role).collect(),
-            link: link(at),
+            link: link(finalist, at),
         }
     });
     all.filter(|site| !site.roles.is_empty()).collect()
 }
 
-fn application(answer: &Answer<'_>, at: usize) -> ApplicationPlan {
-    let (part, passed) = (&answer.finalist.parts[at], &answer.results[at]);
-    let deployment = &part.deployment;
-    let Deployment { choice, application, .. } = *deployment;
-    let site = |site: Option<usize>| site.map(|site| deployment.estate.sites[site].name.clone());
-    let remote = site(deployment.setup.remote);
-    let has_files = application.systems.has(System::Hdfs);
-    let backup = |site, interval, is_immutable| BackupPlan {
-        site,
-        interval_s: Seconds(interval),
-        retention_s: Seconds(deployment.retention()),
-        is_immutable,
+fn standby(Part { deployment, intervals, .. }: &Part<'_>) -> Option<StandbyPlan> {
+    let Deployment { estate, application, choice, .. } = *deployment;
+    let site = choice.standby_site?;
+    let shares_object_store = deployment.shares_store_with(site);
+    let has_jobs = application.systems.has(System::Hdfs) && !shares_object_store;
+    let interval = has_jobs.then_some(intervals.copies);
+    let failover =
+        Failover { is_automatic: deployment.is_automatic(), has_leases: deployment.has_leases() };
+    let is_active = choice.resumption == Resumption::ActiveActive;
+    let change = match application.today.standby.filter(|today| today.site == site) {
+        None => Change::New,
+        Some(_) if is_active || failover.is_automatic || failover.has_leases => Change::Changed,
+        Some(today) if has_jobs && today.interval != interval => Change::Changed,
+        Some(_) => Change::Kept,
     };
-    let is_immutable = choice.remote_backups == RemoteBackups::Immutable;
-    let backups = [
-        site(choice.has_local_backups.then_some(0))
-            .map(|site| backup(site, part.local_interval, true)),
-        remote
-            .clone()
-            .filter(|_| choice.has_remote_backups())
-            .map(|site| backup(site, part.remote_interval, is_immutable)),
-    ];
+    Some(StandbyPlan {
+        site: estate.sites[site].name.clone(),
+        change,
+        failover,
+        shares_object_store,
+        is_active,
+        capacity_percent: whole(100.0 * choice.standby_capacity(application)),
+        is_scaled_up: choice.resumption == Resumption::SmallStandby,
+        copy_interval_s: interval.map(Seconds),
+    })
+}
+
+fn backups(Part { deployment, intervals, .. }: &Part<'_>) -> Vec<BackupPlan> {
+    let Deployment { estate, application, choice, .. } = *deployment;
+    Vec::from_iter(deployment.backups().map(|(site, is_immutable)| {
+        let today = application.today.backup_at(site);
+        let interval = match today {
+            _ if site == 0 && choice.has_local_backups => intervals.local_backups,
+            Some(today) if choice.backup_site() != Some(site) => today.interval,
+            Some(_) | None => intervals.remote_backups,
+        };
+        let retention = deployment.retention(site);
+        let planned = ExistingBackup { site, interval, retention, is_immutable };
+        BackupPlan {
+            site: estate.sites[site].name.clone(),
+            change: match today {
+                None => Change::New,
+                Some(today) if today == planned => Change::Kept,
+                Some(_) => Change::Changed,
+            },
+            interval_s: Seconds(interval),
+            retention_s: Seconds(retention),
+            is_immutable,
+        }
+    }))
+}
+
+fn application(answer: &Answer<'_>, at: usize, bill: &ApplicationBill) -> ApplicationPlan {
+    let (part, passed) = (&answer.finalist.parts[at], &answer.results[at]);
+    let deployment @ Deployment { estate, choice, application, setup } = part.deployment;
+    let name = |site: usize| estate.sites[site].name.clone();
 
     let results = part.computed.iter().zip(&passed.cells).map(|(computed, (figures, verdict))| {
+        let restore = computed.route.and_then(|route| route.restore());
         DisasterResult {
             disaster: computed.disaster,
             class: computed.disaster.class(),
             verdict: *verdict,
-            runs: figures.runs,
-            split_brain_grade: figures.split_brain,
-            degraded_s: Seconds(figures.degraded),
+            runs: figures.own.runs,
+            split_brain_grade: figures.own.split_brain,
+            degraded_s: Seconds(figures.own.degraded),
+            restore: restore.map(|restore| RestorePlan {
+                from: name(restore.from),
+                onto: name(restore.onto),
+                gbit_s: restore.rate(estate, &answer.finalist.network.delivered),
+            }),
             rto: measured(answer.rule, part, computed, figures, Measure::Rto),
             rpo: measured(answer.rule, part, computed, figures, Measure::Rpo),
         }
     });
-    let latency = passed.write_latency.clone();
-    let fleet = answer.search.costs.of_application(at, deployment);
+    let cold_site = choice.remote_site().filter(|_| choice.resumption == Resumption::ColdSite);
     ApplicationPlan {
         name: application.name.clone(),
-        protection: choice.protection(),
+        cluster: deployment.cluster().name.clone(),
+        protection: choice.protection(application),
+        is_unchanged: choice.is_kept && !deployment.has_snapshots(),
         systems: application.systems,
         data_tb: application.data_tb,
         daily_change_tb: application.daily_change_tb,
-        annual_cost: cost::total(&fleet.cost),
-        cost: fleet.cost,
-        servers: fleet.servers,
-        partner_site: site(deployment.setup.partner).filter(|_| choice.is_stretched),
-        standby: remote.clone().filter(|_| choice.is_replicated()).map(|site| StandbyPlan {
-            site,
-            is_active: choice.resumption == Resumption::ActiveActive,
-            capacity_percent: whole(100.0 * choice.standby_capacity(application)),
-            is_scaled_up: choice.resumption == Resumption::SmallStandby,
-            copy_interval_s: has_files.then_some(Seconds(part.copy_interval)),
-        }),
-        cold_site: remote.filter(|_| choice.resumption == Resumption::ColdSite),
-        backups: backups.into_iter().flatten().collect(),
-        snapshot_interval_s: has_files.then_some(Seconds(part.snapshot_interval)),
-        write_latency: latency.map(|(service, p99)| WriteLatency {
+        annual_cost: cost::total(&bill.cost),
+        added_annual_cost: bill.added,
+        cost: bill.cost,
+        servers: bill.servers,
+        partner_site: setup.partner.filter(|_| choice.is_stretched).map(name),
+        standby: standby(part),
+        cold_site: cold_site.map(name),
+        rents_servers: cold_site.is_some_and(|site| estate.sites[site].kind == SiteKind::Provider),
+        remote_servers: bill.remote_servers,
+        remote_tenants: bill.remote_tenants,
+        provision_s: Seconds(estate.provision(choice.remote_site().unwrap_or(0))),
+        backups: backups(part),
+        snapshot_interval_s: deployment
+            .has_snapshots()
+            .then(|| Seconds(part.intervals.snapshots())),
+        write_latency: passed.write_latency.clone().map(|(service, p99)| WriteLatency {
             service,
             p99_s: Seconds(p99),
             target_s: part.targets.get(Target::WRITE_LATENCY).map(Seconds),

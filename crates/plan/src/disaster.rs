@@ -3,7 +3,7 @@
 use hadr_campaign::recovery::FailureClass;
 use serde::{Serialize, Serializer};
 
-use crate::design::{Home, Shape, System};
+use crate::design::{Shape, System};
 use crate::estate::Targets;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,19 +22,13 @@ pub enum Disaster {
     WitnessLoss,
     RegionLoss,
     Isolation,
+    LongIsolation,
+    /// The same for a design whose other site would take longer to start than the repair.
+    LongIsolationAwaited,
+    PartnerCut,
     FilesDeleted,
     Ransomware,
 }
-
-/// The loss of another host than the NameNode's, for the designs with a system.
-const OTHER_HOSTS: [(System, Disaster); 6] = [
-    (System::Kafka, Disaster::BrokerHost),
-    (System::Hbase, Disaster::RegionServerHost),
-    (System::Kudu, Disaster::TabletServerHost),
-    (System::Metastore, Disaster::DatabaseHost),
-    (System::Impala, Disaster::ImpaladHost),
-    (System::Yarn, Disaster::ResourceManagerHost),
-];
 
 impl Disaster {
     /// The stem of its built-in file.
@@ -67,36 +61,54 @@ impl Disaster {
             Self::WitnessLoss => ("plan", "witness-loss", Site),
             Self::RegionLoss => ("sites", "city-loss", Region),
             Self::Isolation => ("sites", "main-isolated", Partition),
+            Self::LongIsolation => ("plan", "long-isolation", Partition),
+            Self::LongIsolationAwaited => ("plan", "long-isolation-awaited", Partition),
+            Self::PartnerCut => ("plan", "partner-cut", Partition),
             Self::FilesDeleted => ("sites", "files-deleted", Logical),
             Self::Ransomware => ("sites", "ransomware", Logical),
         }
     }
 
-    /// The disasters that apply to a design and decide something.
-    pub(crate) fn for_design(shape: &Shape, targets: &Targets) -> Vec<Disaster> {
+    /// The disasters that apply to a design and decide something. Without snapshots, deleted files
+    /// come from the same backups as after ransomware, and no later.
+    pub(crate) fn for_design(
+        shape: &Shape,
+        has_snapshots: bool,
+        targets: &Targets,
+    ) -> impl Iterator<Item = Disaster> + use<> {
         let systems = shape.systems;
-        // A rack loss does not stand for these: its hosts return, and it may spare the leaders.
-        let hosts = OTHER_HOSTS.map(|(system, disaster)| (systems.has(system), disaster));
-        let others = [
-            (systems.has_namenodes(), Disaster::NameNodeHost),
-            (true, Disaster::RackLoss),
-            (true, Disaster::SiteLoss),
-            (shape.home != Home::SingleSite, Disaster::PartnerLoss),
-            (shape.is_replicated(), Disaster::StandbyLoss),
-            (shape.has_witness(), Disaster::WitnessLoss),
-            (true, Disaster::RegionLoss),
-            (true, Disaster::Isolation),
-            (systems.has(System::Hdfs), Disaster::FilesDeleted),
-            (true, Disaster::Ransomware),
+        let is_cold = shape.standby.is_some() && !shape.is_replicated();
+        // A stretched cluster continues in its partner, so its cold standby stays unused.
+        let is_awaited = is_cold && !shape.is_stretched();
+        // A rack loss does not stand for the hosts: its hosts return, and it may spare the leaders.
+        let all = [
+            (systems.has_namenodes(), Self::NameNodeHost),
+            (systems.has(System::Kafka), Self::BrokerHost),
+            (systems.has(System::Hbase), Self::RegionServerHost),
+            (systems.has(System::Kudu), Self::TabletServerHost),
+            (systems.has(System::Metastore), Self::DatabaseHost),
+            (systems.has(System::Impala), Self::ImpaladHost),
+            (systems.has(System::Yarn), Self::ResourceManagerHost),
+            (true, Self::RackLoss),
+            (true, Self::SiteLoss),
+            (shape.is_stretched(), Self::PartnerLoss),
+            (shape.is_replicated(), Self::StandbyLoss),
+            (shape.has_witness(), Self::WitnessLoss),
+            (true, Self::RegionLoss),
+            (true, Self::Isolation),
+            (!is_awaited, Self::LongIsolation),
+            (is_awaited, Self::LongIsolationAwaited),
+            (shape.is_stretched(), Self::PartnerCut),
+            (has_snapshots, Self::FilesDeleted),
+            (true, Self::Ransomware),
         ];
 
-        let can_diverge = shape.is_replicated() || shape.home != Home::SingleSite;
-        let decides =
-            |it: Disaster| targets.covers(it.class()) || it == Self::Isolation && can_diverge;
-        let all = hosts.into_iter().chain(others).filter(|(applies, it)| *applies && decides(*it));
-        let mut all = Vec::from_iter(all.map(|(_, disaster)| disaster));
-        all.sort_unstable();
-        all
+        let (can_diverge, targets) = (shape.is_replicated() || shape.is_stretched(), *targets);
+        let decides = move |disaster: &Disaster| {
+            let class = disaster.class();
+            targets.covers(class) || class == FailureClass::Partition && can_diverge
+        };
+        all.into_iter().filter(|(applies, _)| *applies).map(|(_, it)| it).filter(decides)
     }
 }
 

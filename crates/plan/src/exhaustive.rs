@@ -1,64 +1,69 @@
 //! A search without pruning, against which tests check the real one.
 
-use hadr_core::engine::time::SimDuration;
-
-use crate::arithmetic::{Deployment, first_copy_time};
-use crate::choice::{Candidate, Choice, SiteSetup};
+use crate::arithmetic::Deployment;
+use crate::choice::{Candidate, Choice};
 use crate::constraints::Constraints;
-use crate::cost::{self, Costs};
+use crate::cost::{self, Bill, Costs};
 use crate::design::Timeouts;
 use crate::estate::Estate;
 use crate::finalist::Finalist;
-use crate::search::load;
+use crate::links::{existing_links, link_options};
+use crate::setup::SiteSetup;
 use crate::simulator::Simulator;
+use crate::traffic::{Links, Traffic};
 use crate::verdicts::{Stop, test};
 use crate::{Environment, PlanError, Sampling};
 
+/// Every way to take one of each list.
+fn product<T: Clone>(lists: impl Iterator<Item = Vec<T>>) -> Vec<Vec<T>> {
+    lists.fold(vec![Vec::new()], |starts, list| {
+        let extended = |start: &Vec<T>| {
+            Vec::from_iter(list.iter().map(|one| [&start[..], std::slice::from_ref(one)].concat()))
+        };
+        starts.iter().flat_map(extended).collect()
+    })
+}
+
+/// The line rates at which the link to `site` can make and carry its copies.
+fn sufficient_rates(deployments: &[Deployment<'_>], site: usize) -> Vec<f64> {
+    let Deployment { estate, setup, .. } = deployments[0];
+    if deployments.iter().all(|deployment| !deployment.uses_link(site)) {
+        return vec![existing_links(estate)[site]];
+    }
+    let traffic = Traffic::sum(deployments.iter().map(|deployment| deployment.traffic(site)));
+    let is_synchronous =
+        setup.partner == Some(site) && deployments.iter().any(|it| it.choice.is_stretched);
+    let suffices = |rate: &f64| {
+        let (delivered, limit) = (rate * estate.options.link_efficiency, estate.first_copy());
+        let first_copy = traffic.first_copy(estate, delivered, limit).duration;
+        traffic.can_catch_up(delivered)
+            && (!is_synchronous || traffic.load(delivered) <= 1.0)
+            && limit.is_none_or(|limit| first_copy <= limit)
+    };
+    link_options(estate, setup, site).iter().map(|option| option.gbit_s).filter(suffices).collect()
+}
+
 /// Every plan whose links can make and carry its copies, cheapest first.
 pub(crate) fn all_candidates(estate: &Estate, costs: &Costs) -> Vec<Candidate> {
-    let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
-    let mut all = Vec::new();
-    for setup in &SiteSetup::all(estate, [Timeouts::Default, Timeouts::Tuned]) {
-        let mut combinations = vec![Vec::new()];
-        for application in &estate.applications {
-            let deployments = Vec::from_iter(
-                Choice::all(application, setup).into_iter().map(|choice| Deployment {
-                    estate,
-                    application,
-                    setup,
-                    choice,
-                }),
-            );
-            let extended = |start: &Vec<_>| {
-                Vec::from_iter(deployments.iter().map(|one| [&start[..], &[*one]].concat()))
-            };
-            combinations = combinations.iter().flat_map(extended).collect();
-        }
-
-        let [remote, partner] = setup.link_sites().map(|site| cost::link_options(estate, site));
-        for deployments in combinations {
-            let own = deployments
-                .iter()
-                .enumerate()
-                .map(|(at, it)| cost::total(&costs.of_application(at, it).cost));
-            let fixed = own.sum::<u64>() + cost::total(&cost::of_setup(estate, setup));
-            for (one, two) in
-                remote.iter().flat_map(|one| partner.iter().map(move |two| (one, two)))
-            {
-                let links = [one.0, two.0];
-                let suffices = |link: usize| {
-                    load(deployments.iter().map(Deployment::link_use), links, link) <= 1.0
-                        && first_copy_time(&deployments, link, links[link]) <= first_copy_max
-                };
-                if suffices(0) && suffices(1) {
-                    let choices = deployments.iter().map(|deployment| deployment.choice).collect();
-                    all.push(Candidate {
-                        setup: *setup,
-                        links,
-                        choices,
-                        annual_cost: fixed + one.1 + two.1,
-                    });
-                }
+    let (mut all, targets) = (Vec::new(), estate.targets());
+    for setup in &SiteSetup::all(estate, &[Timeouts::Default, Timeouts::Tuned]) {
+        let options = estate.applications.iter().map(|it| Choice::all(estate, it, setup));
+        for choices in product(options) {
+            let tenants_agree = estate.clusters.iter().all(|cluster| {
+                let is_stretched = |at: &usize| choices[*at].is_stretched;
+                cluster.tenants.iter().all(is_stretched)
+                    || !cluster.tenants.iter().any(is_stretched)
+            });
+            let deployments = Deployment::all(estate, setup, &choices);
+            let rates =
+                (0..Links::default().len()).map(|site| sufficient_rates(&deployments, site));
+            for links in product(rates).into_iter().filter(|_| tenants_agree) {
+                let links = std::array::from_fn(|site| links[site]);
+                let mut candidate =
+                    Candidate { setup: *setup, links, choices: choices.clone(), annual_cost: 0 };
+                let bill = Bill::of(estate, costs, &candidate, &targets);
+                candidate.annual_cost = cost::total(&bill.cost());
+                all.push(candidate);
             }
         }
     }

@@ -1,33 +1,39 @@
 //! Works out a candidate in full: its intervals, its restore queues and its scenarios.
 
-use std::fmt::Write;
-
+use hadr_campaign::internal::transfer_time;
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::serialize::text;
 
 use crate::Disaster;
-use crate::arithmetic::{BACKUP_INTERVALS, COPY_INTERVALS, Deployment, Restore, Route, Source};
-use crate::choice::{Candidate, REMOTE, RemoteBackups, Resumption};
+use crate::arithmetic::{
+    COPY_INTERVALS, Deployment, LOGICAL_RESPONSE, Queue, Restore, Route, Source, Transfer, Variant,
+};
+use crate::choice::Candidate;
 use crate::constraints::{Constraints, Evidence};
 use crate::design::{
-    DesignParams, REGION_KM, Setting, Shape, Timeouts, duration_text, required_settings,
-    tuned_settings,
+    DesignParams, PlannedParts, REGION_KM, Setting, Timeouts, required_settings, tuned_settings,
 };
-use crate::estate::{Estate, Measure, Targets};
-use crate::search::load;
+use crate::estate::{Estate, Measure, SITES_MAX, Targets};
+use crate::traffic::{Links, Traffic};
+use crate::volumes::Volumes;
 
 impl Estate {
-    pub(crate) fn design(&self, shape: Shape, copy_interval: SimDuration) -> DesignParams<'_> {
+    pub(crate) fn design(&self, variant: Variant, copy_interval: SimDuration) -> DesignParams<'_> {
+        let configuration = &self.configurations[variant.configuration];
         DesignParams {
-            shape,
+            shape: variant.shape,
             copy_interval,
-            witness_km: self.options.witness_km,
+            witness_km: variant.witness_km,
             region_km: REGION_KM,
             backup_site_km: None,
-            has_kerberos: self.configuration.has_kerberos,
-            has_kafka_on_zookeeper: self.configuration.has_kafka_on_zookeeper,
+            has_kerberos: configuration.has_kerberos,
+            has_kafka_on_zookeeper: configuration.has_kafka_on_zookeeper,
             operators: self.options.operators,
-            settings: &self.configuration.settings,
+            settings: &configuration.settings,
+            planned: PlannedParts {
+                has_on_site_fence: true,
+                has_tie_breaker: true,
+                ..PlannedParts::default()
+            },
         }
     }
 }
@@ -36,11 +42,25 @@ impl Estate {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Computed {
     pub(crate) disaster: Disaster,
+    /// `None` if no copy survives.
+    pub(crate) route: Option<Route>,
     pub(crate) rto: SimDuration,
     pub(crate) rpo: SimDuration,
-    /// The rest is unknown to the application's scenario, and is added to its results.
+    pub(crate) added: Added,
+}
+
+/// What the application's scenario cannot show, and is therefore added to its results.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Added {
+    /// To ransomware, if the runs are those of a site loss.
+    pub(crate) response: SimDuration,
     pub(crate) scale_up: SimDuration,
+    /// The part of its own restore that the scenario lacks, because of a link or a standby.
+    pub(crate) restore: SimDuration,
     pub(crate) restore_wait: SimDuration,
+    /// The part of a copy interval that is too long to simulate.
+    pub(crate) interval: SimDuration,
+    pub(crate) unflushed: SimDuration,
     pub(crate) link_lag: SimDuration,
 }
 
@@ -50,9 +70,49 @@ impl Computed {
     }
 
     pub(crate) fn added(&self, measure: Measure) -> SimDuration {
-        match measure {
-            Measure::Rto => self.scale_up.saturating_add(self.restore_wait),
-            Measure::Rpo | Measure::WriteLatency | Measure::FirstCopy => self.link_lag,
+        let Added { response, scale_up, restore, restore_wait, interval, unflushed, link_lag } =
+            self.added;
+        let parts = match measure == Measure::Rto {
+            true => [response, scale_up, restore, restore_wait],
+            false => [interval, unflushed, link_lag, SimDuration::ZERO],
+        };
+        parts.into_iter().fold(SimDuration::ZERO, SimDuration::saturating_add)
+    }
+
+    /// The disaster whose runs give a figure. A restore in another site begins as after a site
+    /// loss.
+    pub(crate) fn simulated_as(&self, measure: Measure) -> Disaster {
+        let queue = self.route.and_then(|route| route.restore()).map(|restore| restore.queue);
+        match measure == Measure::Rto && queue == Some(Queue::LogicalRemote) {
+            true => Disaster::SiteLoss,
+            false => self.disaster,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Intervals {
+    pub(crate) copies: SimDuration,
+    pub(crate) local_backups: SimDuration,
+    pub(crate) remote_backups: SimDuration,
+}
+
+impl Intervals {
+    /// A run must cover one interval before its disaster, so a longer one is partly computed.
+    fn simulated_copies(&self) -> SimDuration {
+        self.copies.min(COPY_INTERVALS[0])
+    }
+
+    pub(crate) fn snapshots(&self) -> SimDuration {
+        self.copies.min(COPY_INTERVALS[1])
+    }
+
+    fn of(&self, source: Source) -> SimDuration {
+        match source {
+            Source::Production | Source::Streams | Source::CopyJobs => self.copies,
+            Source::Snapshots => self.snapshots(),
+            Source::LocalBackups => self.local_backups,
+            Source::RemoteBackups => self.remote_backups,
         }
     }
 }
@@ -61,10 +121,7 @@ impl Computed {
 pub(crate) struct Part<'a> {
     pub(crate) deployment: Deployment<'a>,
     pub(crate) targets: Targets,
-    pub(crate) copy_interval: SimDuration,
-    pub(crate) snapshot_interval: SimDuration,
-    pub(crate) local_interval: SimDuration,
-    pub(crate) remote_interval: SimDuration,
+    pub(crate) intervals: Intervals,
     pub(crate) computed: Vec<Computed>,
     /// What its design adds to the user's settings, or replaces.
     pub(crate) settings: Vec<Setting>,
@@ -74,8 +131,37 @@ pub(crate) struct Part<'a> {
     pub(crate) volumes: String,
 }
 
+impl Part<'_> {
+    /// What a figure may reach, if it has a target.
+    pub(crate) fn limit(&self, computed: &Computed, measure: Measure) -> Option<SimDuration> {
+        let target =
+            self.targets.get(crate::estate::Target::of(measure, computed.disaster.class()))?;
+        Some(computed.route.map_or(target, |it| it.limit(self.deployment.estate, measure, target)))
+    }
+}
+
+/// The links of a candidate, with what they carry.
+#[derive(Clone, Copy)]
+pub(crate) struct Network {
+    pub(crate) delivered: Links,
+    pub(crate) traffic: [Traffic; SITES_MAX],
+}
+
+impl Network {
+    pub(crate) fn load(&self, site: Option<usize>) -> f64 {
+        site.map_or(0.0, |site| self.traffic[site].load(self.delivered[site]))
+    }
+
+    /// What the link within a stretched cluster has left beside its mean traffic.
+    pub(crate) fn spare_within(&self, deployment: &Deployment<'_>) -> Option<f64> {
+        let partner = deployment.setup.partner.filter(|_| deployment.choice.is_stretched)?;
+        Some(self.delivered[partner] - self.traffic[partner].mean)
+    }
+}
+
 pub(crate) struct Finalist<'a> {
     pub(crate) candidate: &'a Candidate,
+    pub(crate) network: Network,
     pub(crate) parts: Vec<Part<'a>>,
 }
 
@@ -86,241 +172,164 @@ impl<'a> Finalist<'a> {
         targets: &[Targets],
         constraints: &Constraints,
     ) -> Finalist<'a> {
-        let deployments = estate.applications.iter().zip(&candidate.choices);
-        let deployments = Vec::from_iter(deployments.map(|(application, choice)| Deployment {
-            estate,
-            application,
-            setup: &candidate.setup,
-            choice: *choice,
-        }));
-        let load = load(deployments.iter().map(Deployment::link_use), candidate.links, REMOTE);
-        let context = Context { deployments: &deployments, targets, candidate, load };
+        let deployments = Deployment::all(estate, &candidate.setup, &candidate.choices);
+        let traffic = |site| Traffic::sum(deployments.iter().map(|it| it.traffic(site)));
+        let network = Network {
+            delivered: estate.delivered(candidate.links),
+            traffic: std::array::from_fn(traffic),
+        };
+        let routes = deployments.iter().zip(targets).map(|(deployment, own)| {
+            deployment.disasters(own).map(|it| (it, deployment.route(it))).collect()
+        });
+        let context =
+            Context { deployments: &deployments, routes: routes.collect(), targets, network };
         let parts = (0..deployments.len()).map(|at| context.part(at, constraints)).collect();
-        Finalist { candidate, parts }
+        Finalist { candidate, network, parts }
     }
 }
 
 struct Context<'a, 'b> {
     deployments: &'b [Deployment<'a>],
+    /// By application.
+    routes: Vec<Vec<(Disaster, Option<Route>)>>,
     targets: &'b [Targets],
-    candidate: &'a Candidate,
-    /// Of the remote link.
-    load: f64,
+    network: Network,
 }
 
 impl<'a> Context<'a, '_> {
-    fn routes(&self, at: usize) -> Vec<(Disaster, Option<Route>)> {
+    /// The longest interval with which the routes from `source` meet their RPO.
+    fn interval(&self, at: usize, constraints: &Constraints, source: Source) -> SimDuration {
         let deployment = &self.deployments[at];
-        let disasters = Disaster::for_design(&deployment.shape(), &self.targets[at]).into_iter();
-        disasters.map(|disaster| (disaster, deployment.route(disaster))).collect()
-    }
-
-    /// The longest of `intervals` with which the routes from `sources` meet their RPO.
-    fn interval(
-        &self,
-        at: usize,
-        constraints: &Constraints,
-        sources: &[Source],
-        intervals: &[SimDuration],
-    ) -> SimDuration {
-        let deployment = &self.deployments[at];
-        let known = constraints.about(deployment.shape(), Evidence::All);
-        let routes = self.routes(at);
-        let meets = |interval: &&SimDuration| {
-            routes.iter().all(|(disaster, route)| {
+        let known = constraints.about(deployment.variant(), Evidence::All);
+        let load = self.network.load(deployment.link_of(source));
+        let meets = |interval: &SimDuration| {
+            self.routes[at].iter().all(|(disaster, route)| {
+                let Some(route) = route.filter(|route| route.source == source) else { return true };
                 let limit = self.targets[at].limit(Measure::Rpo, disaster.class());
                 let allowance = known.allowance(&deployment.choice, *disaster, Measure::Rpo, limit);
-                let source = route.map(|route| route.source).filter(|it| sources.contains(it));
-                source.is_none_or(|source| Some(source.age(**interval, self.load)) <= allowance)
+                // Staff can take twice their median time, and a shorter interval costs nothing.
+                let other_loss = route.other_loss() + route.unfenced;
+                let age = source.age(deployment.estate, *interval, load);
+                Some(age.saturating_add(other_loss)) <= allowance
             })
         };
-        let shortest = &intervals[intervals.len() - 1];
-        *intervals.iter().find(meets).unwrap_or(shortest)
+        let longest = deployment.intervals(source).find(meets);
+        longest.or(deployment.intervals(source).last()).expect("every source has an interval")
     }
 
-    fn restore_time(&self, at: usize, restore: Restore, link_gbit_s: f64) -> SimDuration {
+    fn intervals(&self, at: usize, constraints: &Constraints) -> Intervals {
+        let choice = self.deployments[at].choice;
+        let interval = |source| self.interval(at, constraints, source);
+        let (jobs, snapshots) = (interval(Source::CopyJobs), interval(Source::Snapshots));
+        let (local, remote_backups) =
+            (interval(Source::LocalBackups), interval(Source::RemoteBackups));
+        // The recovery arithmetic prefers the newer backup, which must then be the faster one too.
+        let has_rival = !choice.is_kept && choice.remote_backups.is_some_and(|it| it.is_immutable);
+        Intervals {
+            // Snapshots are taken as often as copies, and at least every 15 minutes.
+            copies: if snapshots < COPY_INTERVALS[1] { jobs.min(snapshots) } else { jobs },
+            local_backups: if has_rival { local.min(remote_backups) } else { local },
+            remote_backups,
+        }
+    }
+
+    fn restore_time(&self, at: usize, restore: Restore) -> SimDuration {
         let Deployment { estate, application, .. } = self.deployments[at];
-        restore.duration(estate, application.data_tb, link_gbit_s)
+        transfer_time(application.data_tb, restore.rate(estate, &self.network.delivered))
     }
 
-    /// The time from the start of a queue until the application at `at` is restored.
-    fn restored_after(&self, at: usize, restore: Restore) -> SimDuration {
-        let order = restore.queue.order(self.deployments[at].estate, self.targets);
-        let end = order.iter().position(|other| *other == at).map_or(0, |position| position + 1);
-        let durations = order[..end].iter().filter_map(|other| {
+    /// The time of the restores that are ahead of the application at `at`.
+    fn restore_wait(&self, at: usize, queue: Queue) -> SimDuration {
+        let order = queue.order(self.deployments[at].estate, self.targets);
+        let durations = order.into_iter().take_while(|other| *other != at).filter_map(|other| {
             let mut restores =
-                self.routes(*other).into_iter().filter_map(|(_, route)| route?.restore);
-            let own = restores.find(|own| own.queue == restore.queue)?;
-            Some(self.restore_time(*other, own, self.candidate.links[REMOTE]))
+                self.routes[other].iter().filter_map(|(_, route)| (*route)?.restore());
+            Some(self.restore_time(other, restores.find(|own| own.queue == queue)?))
         });
         durations.fold(SimDuration::ZERO, SimDuration::saturating_add)
     }
 
-    /// The remote link as a scenario knows it: those within a region have no limit.
-    fn scenario_link(&self, deployment: &Deployment<'_>) -> f64 {
-        let site = deployment.setup.remote.map(|site| &deployment.estate.sites[site]);
-        match site.is_some_and(|site| !site.is_in_home_region()) {
-            true => self.candidate.links[REMOTE],
-            false => f64::INFINITY,
-        }
-    }
-
     fn part(&self, at: usize, constraints: &Constraints) -> Part<'a> {
         let deployment = self.deployments[at];
-        let Deployment { estate, setup, choice, .. } = deployment;
-        let interval =
-            |sources: &[Source], all: &[SimDuration]| self.interval(at, constraints, sources, all);
-        let jobs = interval(&[Source::CopyJobs], &COPY_INTERVALS);
-        // Snapshots are taken as often as copies, and at least every 15 minutes.
-        let snapshots = interval(&[Source::Snapshots], &COPY_INTERVALS[1..]);
-        let copy_interval = if snapshots < COPY_INTERVALS[1] { jobs.min(snapshots) } else { jobs };
-        let remote_interval = interval(&[Source::RemoteBackups], &BACKUP_INTERVALS);
-        // The recovery arithmetic prefers the newer backup, which must then be the faster one too.
-        let local_interval =
-            interval(&[Source::LocalBackups], &BACKUP_INTERVALS).min(remote_interval);
-
-        let mut design = estate.design(deployment.shape(), copy_interval);
-        let remote = setup.remote.map(|site| &estate.sites[site]);
-        let is_at_partner = choice.is_stretched && setup.remote == setup.partner;
-        let backup_site = match remote.filter(|_| choice.has_remote_backups()) {
-            _ if is_at_partner => "partner",
-            _ if design.shape.standby.is_some() => "remote",
-            // A site that only keeps backups is in the scenario if the region's loss must hit it.
-            Some(site) if site.is_in_home_region() => {
-                design.backup_site_km = Some(site.km);
-                "remote"
-            }
-            Some(_) | None => "off-site",
-        };
+        let intervals = self.intervals(at, constraints);
+        let volumes = Volumes::of(deployment, &self.network);
+        let mut design =
+            deployment.estate.design(deployment.variant(), intervals.simulated_copies());
+        design.planned.lacks_snapshots = !deployment.has_snapshots();
+        volumes.apply_to(&mut design);
 
         // Tuned timeouts replace the user's own values of the same keys.
-        let tuned =
-            if setup.timeouts == Timeouts::Tuned { tuned_settings(&design) } else { Vec::new() };
+        let is_tuned = deployment.setup.timeouts == Timeouts::Tuned;
+        let tuned = if is_tuned { tuned_settings(&design) } else { Vec::new() };
         let mut settings = design.settings.to_vec();
         settings.retain(|own| tuned.iter().all(|it| it.key != own.key));
-
         let design = DesignParams { settings: &settings, ..design };
 
-        let mut part = Part {
+        let computed = self.routes[at].iter().map(|&(disaster, route)| {
+            let (rto, rpo, added) = Default::default();
+            let mut computed = Computed { disaster, route, rto, rpo, added };
+            if let Some(route) = route {
+                self.compute_rto(at, &route, &volumes, &mut computed);
+                self.compute_rpo(at, &route, (&volumes, &intervals), &mut computed);
+            }
+            computed
+        });
+        Part {
             deployment,
             targets: self.targets[at],
-            copy_interval,
-            snapshot_interval: design.snapshot_interval(),
-            local_interval,
-            remote_interval,
-            computed: Vec::new(),
+            intervals,
+            computed: computed.collect(),
             settings: required_settings(&design),
             simulated: design.text(),
-            volumes: String::new(),
-        };
-        let routes = self.routes(at).into_iter();
-        part.computed =
-            routes.map(|(disaster, route)| self.compute(at, &part, disaster, route)).collect();
-        part.volumes = self.volumes(&part, backup_site);
-        part
+            volumes: volumes.text(&intervals),
+        }
     }
 
-    fn compute(
+    fn compute_rto(
         &self,
         at: usize,
-        part: &Part<'_>,
-        disaster: Disaster,
-        route: Option<Route>,
-    ) -> Computed {
-        let zero = SimDuration::ZERO;
-        let nothing = Computed {
-            disaster,
-            rto: zero,
-            rpo: zero,
-            scale_up: zero,
-            restore_wait: zero,
-            link_lag: zero,
+        route: &Route,
+        volumes: &Volumes<'_>,
+        computed: &mut Computed,
+    ) {
+        let (deployment, added) = (&self.deployments[at], &mut computed.added);
+        added.scale_up = route.scale_up;
+        let transfer = match route.transfer {
+            None => SimDuration::ZERO,
+            Some(Transfer::CopyBack) => deployment.copy_back(self.network.spare_within(deployment)),
+            Some(Transfer::Restore(restore)) => {
+                let own = self.restore_time(at, restore);
+                added.restore = own.saturating_sub(volumes.restore_time(restore));
+                added.restore_wait = self.restore_wait(at, restore.queue);
+                if restore.queue == Queue::LogicalRemote {
+                    added.response = LOGICAL_RESPONSE;
+                }
+                own.saturating_add(added.restore_wait)
+            }
         };
-        let Some(Route { fixed, scale_up, restore, source }) = route else {
-            return nothing;
-        };
-
-        let link_gbit_s = self.scenario_link(&part.deployment);
-        let queued = restore.map_or(zero, |restore| self.restored_after(at, restore));
-        // The application's own scenario already shows this much of the queue.
-        let alone = restore.map_or(zero, |restore| self.restore_time(at, restore, link_gbit_s));
-        let interval = match source {
-            Source::Production | Source::Streams | Source::CopyJobs => part.copy_interval,
-            Source::Snapshots => part.snapshot_interval,
-            Source::LocalBackups => part.local_interval,
-            Source::RemoteBackups => part.remote_interval,
-        };
-        let rpo = source.age(interval, self.load);
-        // It also shows the lag that its own changes cause.
-        let own_load = part.deployment.mean_link_use()[REMOTE] / link_gbit_s;
-        Computed {
-            disaster,
-            rto: fixed.saturating_add(queued),
-            rpo,
-            scale_up,
-            restore_wait: queued.saturating_sub(alone),
-            link_lag: rpo.saturating_sub(source.age(interval, own_load)),
-        }
+        computed.rto = route.fixed.saturating_add(transfer);
     }
 
-    fn volumes(&self, part: &Part<'_>, backup_site: &str) -> String {
-        let deployment @ Deployment { estate, application, setup, choice } = &part.deployment;
-        let mut fields = format!(
-            "data.stored_tb = {}\ndata.written_tb_per_day = {}\ndata.restore_gbit_s = {}\n\
-             data.copy_gbit_s = {}\ndata.deleted_percent = {}\n",
-            decimal(application.data_tb),
-            decimal(application.daily_change_tb),
-            decimal(estate.restore_gbit_s()),
-            decimal(estate.copy_gbit_s()),
-            decimal(estate.deleted_percent()),
-        );
-        // A scenario has one bandwidth between regions. That of its backups and standby counts.
-        let sites = setup.link_sites();
-        let is_wan =
-            |link: &usize| sites[*link].is_some_and(|it| !estate.sites[it].is_in_home_region());
-        if let Some(link) = deployment.copies_by_link().map(|(link, _)| link).filter(is_wan).min() {
-            let _ = writeln!(
-                fields,
-                "data.replication_gbit_s = {}",
-                decimal(self.candidate.links[link])
-            );
-        }
+    fn compute_rpo(
+        &self,
+        at: usize,
+        route: &Route,
+        (volumes, intervals): (&Volumes<'_>, &Intervals),
+        computed: &mut Computed,
+    ) {
+        let (deployment, source) = (&self.deployments[at], route.source);
+        let interval = intervals.of(source);
+        let age =
+            source.age(deployment.estate, interval, self.network.load(deployment.link_of(source)));
+        computed.rpo = age.saturating_add(route.other_loss());
 
-        let times = &estate.prices.recovery;
-        for (name, time) in [
-            ("provision", times.provision),
-            ("replace_host", times.replace_host),
-            ("replace_rack", times.replace_rack),
-            ("rebuild_site", times.rebuild_site),
-            ("detect_corruption", estate.options.detect_corruption),
-        ] {
-            let _ = writeln!(fields, "recovery.{name} = {}", text(&duration_text(time)));
-        }
-        if choice.resumption == Resumption::ColdSite {
-            fields.push_str("recovery.cold_standby = \"remote\"\n");
-        }
-
-        let is_immutable = choice.remote_backups == RemoteBackups::Immutable;
-        let retention = duration_text(deployment.retention());
-        let line = |site: &str, interval, is_immutable: bool| {
-            let interval = duration_text(interval);
-            format!(
-                "    {{ site = {site:?}, interval = {interval:?}, retention = {retention:?}, \
-                 immutable = {is_immutable} }},\n"
-            )
-        };
-        let mut lines = String::new();
-        if choice.has_local_backups {
-            lines += &line("main", part.local_interval, true);
-        }
-        if choice.has_remote_backups() {
-            lines += &line(backup_site, part.remote_interval, is_immutable);
-        }
-        if lines.is_empty() { fields } else { format!("{fields}backup = [\n{lines}]\n") }
+        // The scenario already shows its own interval, and the lag that its own changes cause.
+        let simulated =
+            if source == Source::CopyJobs { intervals.simulated_copies() } else { interval };
+        let shown = source.age(deployment.estate, simulated, volumes.load(source));
+        let added = &mut computed.added;
+        added.interval = interval.saturating_sub(simulated);
+        added.unflushed = route.unflushed;
+        added.link_lag = age.saturating_sub(shown).saturating_sub(added.interval);
     }
-}
-
-/// With at most six decimals, which scenarios accept.
-fn decimal(value: f64) -> String {
-    format!("{value:.6}").trim_end_matches('0').trim_end_matches('.').to_owned()
 }

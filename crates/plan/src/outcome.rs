@@ -42,6 +42,7 @@ pub struct Outcome {
     /// Whether the plan is confirmed and every cheaper option, or else every option, has missed.
     pub is_firm: bool,
     pub currency: String,
+    pub today: Today,
     pub plan: Option<Plan>,
     /// The plan for the least relaxed targets, if there is none for the estate's.
     pub closest_plan: Option<Plan>,
@@ -53,6 +54,41 @@ pub struct Outcome {
     /// From the runs of the plan. The report adds its risks.
     #[serde(skip)]
     pub notes: Notes,
+}
+
+/// The protection that exists, judged like any plan.
+#[derive(Clone, Debug, Serialize)]
+pub struct Today {
+    /// Of production and the existing copies.
+    pub annual_cost: u64,
+    /// Whether any application has a standby or backups.
+    pub has_copies: bool,
+    /// The worst of the applications'.
+    pub verdict: TargetVerdict,
+    pub applications: Vec<ApplicationToday>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct ApplicationToday {
+    pub name: String,
+    pub verdict: TargetVerdict,
+    /// The worst, unless it meets its targets.
+    pub shortfall: Option<Shortfall>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "kebab-case", tag = "kind")]
+pub enum Shortfall {
+    /// No copy survives.
+    Lost { disaster: Disaster },
+    /// The link cannot carry the daily change and also catch up after an outage.
+    SlowLink { site: String, gbit_s: f64 },
+    /// The figure is a lower bound unless it `is_simulated`.
+    Misses {
+        #[serde(flatten)]
+        miss: Box<Rejection>,
+        is_simulated: bool,
+    },
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -83,6 +119,9 @@ pub struct Assumptions {
     pub restore_gbit_s: f64,
     pub copy_gbit_s: f64,
     pub peak_factor: f64,
+    pub link_efficiency_percent: f64,
+    pub margin_percent: f64,
+    pub synchronous_distance_km: u64,
     pub disk_share_percent: f64,
     pub has_kerberos: bool,
     pub allows_divergence: bool,
@@ -92,17 +131,23 @@ pub struct Assumptions {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Plan {
+    /// Including production and the copies that exist today.
     pub annual_cost: u64,
+    pub added_annual_cost: u64,
     /// `met`, or `provisionally-met` if the runs are too few.
     pub verdict: TargetVerdict,
     pub cost: CostParts,
     /// The part for sites, links and staff.
     pub shared_cost: u64,
+    /// The new sites, links and staff.
+    pub shared_additions: Vec<SharedAddition>,
     /// The sites that it uses, starting with production.
     pub sites: Vec<SitePlan>,
     /// The distance of the rented witness, if there is one.
     pub witness_km: Option<u64>,
-    /// `None` without a running standby.
+    /// Whether the witness also stores the third replica of a stretched Kudu cluster.
+    pub witness_stores_data: bool,
+    /// `None` without a running standby. A standby that stays as it is today may differ.
     pub failover: Option<Failover>,
     pub timeouts: Timeouts,
     /// The figures hold only with these.
@@ -111,8 +156,56 @@ pub struct Plan {
     pub applications: Vec<ApplicationPlan>,
     pub risks: Vec<Risk>,
     pub costliest_targets: Vec<Saving>,
+    /// The most decisive comes first.
+    pub deciding_assumptions: Vec<DecidingAssumption>,
     /// In the closest plan, the targets that differ from the estate's.
     pub relaxed_targets: Vec<Limit>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SharedKind {
+    /// Floor space and on-site staff.
+    Site,
+    /// The same for Kudu's third replica, in a site that the estate does not list.
+    ThirdSite,
+    Witness,
+    ProductionTeam,
+    StandbyTeam,
+    Automation,
+    Link,
+    ThirdLink,
+    Shipping,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct SharedAddition {
+    pub kind: SharedKind,
+    pub site: Option<String>,
+    pub annual_cost: u64,
+}
+
+/// An input whose change leads to another design. It is found by arithmetic, not simulated.
+#[derive(Clone, Debug, Serialize)]
+pub struct DecidingAssumption {
+    /// As the estate spells it.
+    pub field: &'static str,
+    pub unit: Unit,
+    pub value: f64,
+    /// The nearest round value at which the design is another.
+    pub changes_at: f64,
+    /// Of the plan at that value. `None` if there is none.
+    pub added_annual_cost: Option<u64>,
+    /// The applications whose protection changes.
+    pub applications: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Unit {
+    S,
+    GbitS,
+    Factor,
 }
 
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -140,6 +233,8 @@ pub enum SiteRole {
     Standby,
     ColdSite,
     Backups,
+    /// The witness of the stretched clusters, which also has a replica of Kudu's data.
+    ThirdReplica,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -154,25 +249,38 @@ pub struct SitePlan {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct LinkPlan {
-    /// `None` for metro fibres, which are assumed to have no limit.
-    pub gbit_s: Option<f64>,
+    /// The line rate.
+    pub gbit_s: f64,
+    pub delivered_gbit_s: f64,
     pub existing_gbit_s: Option<f64>,
     pub annual_cost: u64,
     pub peak_gbit_s: f64,
     pub mean_gbit_s: f64,
-    /// The time to fill all its replicas and backups beside the daily change.
-    pub first_copy_s: Option<Seconds>,
+    /// The time to fill its new replicas and backups beside the daily change.
+    pub first_copy_s: Seconds,
+    /// The part of the first copy that is shipped on disks, and the one-time price of that.
+    pub shipped_tb: f64,
+    pub shipping_price: u64,
+    /// The time to work off the backlog of a day without the link.
+    pub catch_up_s: Seconds,
+    /// The time to send all its data again, as a failback to a rebuilt site must.
+    pub full_copy_s: Seconds,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct ApplicationPlan {
     pub name: String,
+    /// The cluster that it shares.
+    pub cluster: Option<String>,
     pub protection: Protection,
+    /// Whether its protection stays as it is today.
+    pub is_unchanged: bool,
     pub systems: Systems,
     pub data_tb: f64,
     pub daily_change_tb: f64,
-    /// Of its own servers and backups.
+    /// Of its backups, and of its servers or its share of them.
     pub annual_cost: u64,
+    pub added_annual_cost: u64,
     pub cost: CostParts,
     pub servers: u64,
     /// The site over which its clusters are stretched.
@@ -180,6 +288,13 @@ pub struct ApplicationPlan {
     pub standby: Option<StandbyPlan>,
     /// The site with reserved servers, into which its backups are restored.
     pub cold_site: Option<String>,
+    /// Whether that site is a provider's, whose servers are rented on demand.
+    pub rents_servers: bool,
+    /// The servers of its standby or cold site, and the number of applications that share them.
+    pub remote_servers: u64,
+    pub remote_tenants: usize,
+    /// The time to get more servers running there.
+    pub provision_s: Seconds,
     pub backups: Vec<BackupPlan>,
     pub snapshot_interval_s: Option<Seconds>,
     /// Measured if it has a target or is stretched.
@@ -199,6 +314,11 @@ pub struct ApplicationPlan {
 #[derive(Clone, Debug, Serialize)]
 pub struct StandbyPlan {
     pub site: String,
+    pub change: Change,
+    #[serde(flatten)]
+    pub failover: Failover,
+    /// Whether it opens production's object store, so that nothing is copied.
+    pub shares_object_store: bool,
     pub is_active: bool,
     /// Of the compute capacity that production needs.
     pub capacity_percent: u64,
@@ -208,9 +328,19 @@ pub struct StandbyPlan {
     pub copy_interval_s: Option<Seconds>,
 }
 
+/// How a copy differs from today's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Change {
+    New,
+    Changed,
+    Kept,
+}
+
 #[derive(Clone, Debug, Serialize)]
 pub struct BackupPlan {
     pub site: String,
+    pub change: Change,
     pub interval_s: Seconds,
     pub retention_s: Seconds,
     pub is_immutable: bool,
@@ -233,8 +363,18 @@ pub struct DisasterResult {
     pub split_brain_grade: Grade,
     /// The longest time in any run for which requests were served, but slowly.
     pub degraded_s: Seconds,
+    pub restore: Option<RestorePlan>,
     pub rto: Measured,
     pub rpo: Measured,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct RestorePlan {
+    /// The site of the backups, and that of the servers.
+    pub from: String,
+    pub onto: String,
+    /// The lowest of the restore bandwidth and what the links on its way deliver.
+    pub gbit_s: f64,
 }
 
 /// An RTO or RPO at the percentile of the targets.
@@ -244,6 +384,9 @@ pub struct Measured {
     pub worst: Figure,
     pub target_s: Option<Seconds>,
     pub phases: Vec<Phase>,
+    /// The part that the application's scenario cannot show.
+    #[serde(skip)]
+    pub added_to_scenario: Seconds,
 }
 
 impl Measured {
@@ -269,7 +412,7 @@ pub enum PhaseKind {
     Restore,
     /// Any other phase that the application's own scenario shows.
     Other,
-    /// The wait for restore bandwidth that applications share, or that a link limits.
+    /// The wait for restore bandwidth that applications share.
     RestoreWait,
     ScaleUp,
     /// The lag that the peak load of all applications on the link adds.
@@ -326,10 +469,12 @@ pub enum RiskKind {
     LostToRansomware,
     Divergence,
     StaleReads,
-    /// Its clusters are stretched across regions.
+    /// Its clusters are stretched across regions, beyond what their documentation supports.
     SlowWrites,
     /// Some run has exceeded a target, or the figure is within a tenth of it.
     ThinMargin,
+    /// Today's backups do not reach back to before a corruption that is noticed late.
+    ShortRetention,
     /// Requests succeed but are slow for minutes, which is no part of the RTO.
     Degraded,
     /// A stretched cluster accepts writes in one site while the other is unreachable.
@@ -337,6 +482,9 @@ pub enum RiskKind {
     NeedsRepair,
     SlowFirstCopy,
     LeaseAgent,
+    TieBreaker,
+    OnSiteFence,
+    ObjectStore,
     SplitUsers,
     FrequentBackups,
     LocalBackupsOnly,
@@ -390,7 +538,6 @@ pub enum Cause {
         needed_gbit_s: f64,
     },
     SynchronousDistance,
-    Kudu,
     /// The application's `protection` excludes the other options.
     Restricted,
     /// The arithmetic allows some options, and the simulation has ruled them out.

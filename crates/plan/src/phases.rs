@@ -4,9 +4,9 @@ use hadr_campaign::internal::{Basis, CellFigures, basis_of, is_restore};
 use hadr_campaign::recovery::{LabelledPhase, Seconds};
 
 use crate::estate::{Measure, Target};
-use crate::finalist::{Computed, Part};
+use crate::finalist::{Added, Computed, Part};
 use crate::outcome::{Measured, Phase, PhaseKind};
-use crate::verdicts::{Rule, sample, tail};
+use crate::verdicts::{Figures, Rule, sample, tail};
 
 fn from_scenario(phase: &LabelledPhase) -> Phase {
     let kind = if is_restore(phase) { PhaseKind::Restore } else { PhaseKind::Other };
@@ -14,29 +14,34 @@ fn from_scenario(phase: &LabelledPhase) -> Phase {
 }
 
 /// The phases of the application's scenario, and then those that it cannot show.
-fn phases(figures: &CellFigures, computed: &Computed, measure: Measure) -> Vec<Phase> {
-    let added = |name: &str, duration, basis, kind| Phase {
-        name: name.to_owned(),
-        s: Seconds(duration),
-        basis,
-        kind,
+fn phases(figures: &CellFigures, added: &Added, measure: Measure) -> Vec<Phase> {
+    use Basis::{Assumed, Computed};
+    let (own, others): (_, &[_]) = match measure == Measure::Rto {
+        true => (
+            &figures.headline.rto_phases,
+            &[
+                ("response", added.response, Assumed, PhaseKind::Other),
+                ("restore", added.restore, Computed, PhaseKind::Restore),
+                ("restore-wait", added.restore_wait, Computed, PhaseKind::RestoreWait),
+                ("scale-up", added.scale_up, Assumed, PhaseKind::ScaleUp),
+            ],
+        ),
+        false => (
+            &figures.tail_rpo_phases,
+            &[
+                ("copy-interval", added.interval, Computed, PhaseKind::Other),
+                ("unflushed-edits", added.unflushed, Assumed, PhaseKind::Other),
+                ("shared-link", added.link_lag, Computed, PhaseKind::SharedLink),
+            ],
+        ),
     };
 
-    let mut phases = Vec::new();
-    if measure == Measure::Rto {
-        phases.extend(figures.headline.rto_phases.iter().map(from_scenario));
-        phases.extend([
-            added("restore-wait", computed.restore_wait, Basis::Computed, PhaseKind::RestoreWait),
-            added("scale-up", computed.scale_up, Basis::Assumed, PhaseKind::ScaleUp),
-        ]);
-    } else {
-        phases.extend(figures.tail_rpo_phases.iter().map(from_scenario));
-        phases.push(added(
-            "shared-link",
-            computed.link_lag,
-            Basis::Computed,
-            PhaseKind::SharedLink,
-        ));
+    let mut phases = Vec::from_iter(own.iter().map(from_scenario));
+    for &(name, duration, basis, kind) in others {
+        match phases.iter_mut().find(|phase| phase.name == name) {
+            Some(phase) => phase.s.0 = phase.s.0.saturating_add(duration),
+            None => phases.push(Phase { name: name.to_owned(), s: Seconds(duration), basis, kind }),
+        }
     }
     phases.retain(|phase| !phase.s.0.is_zero());
     phases
@@ -46,7 +51,7 @@ pub(crate) fn measured(
     rule: &Rule,
     part: &Part<'_>,
     computed: &Computed,
-    figures: &CellFigures,
+    figures: &Figures,
     measure: Measure,
 ) -> Measured {
     let mut worst = sample(figures, measure).worst();
@@ -56,6 +61,7 @@ pub(crate) fn measured(
         figure: tail(figures, computed, measure, rule.confidence),
         worst,
         target_s: part.targets.get(target).map(Seconds),
-        phases: phases(figures, computed, measure),
+        phases: phases(figures.of(measure), &computed.added, measure),
+        added_to_scenario: Seconds(computed.added(measure)),
     }
 }

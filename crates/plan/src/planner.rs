@@ -4,19 +4,20 @@ use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::internal::BATCH;
 use hadr_systems::notes::{Note, NoteKind, Notes};
 
-use crate::choice::{Candidate, Choice, SiteSetup};
+use crate::choice::{Candidate, Choice};
 use crate::conflicts::{explain, relax};
 use crate::constraints::{Constraints, Evidence};
 use crate::cost::Costs;
-use crate::describe::{self, Answer};
-use crate::design::{System, Timeouts};
+use crate::describe::{self, Answer, WhatIfs};
+use crate::design::Timeouts;
 use crate::estate::{Estate, Targets};
 use crate::finalist::Finalist;
-use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status, Unfinished};
+use crate::outcome::{Outcome, Rejection, Saving, SearchSummary, Status, Today, Unfinished};
 use crate::search::{Query, Search};
+use crate::setup::SiteSetup;
 use crate::simulator::Simulator;
 use crate::verdicts::{Passed, Rule, Stop, confirm, screen};
-use crate::{Disaster, Environment, PlanError, what_if};
+use crate::{Disaster, Environment, PlanError, deciding, today, what_if};
 
 /// Each rejection rules out its finalist, so the search ends. This bounds how long that takes.
 const FINALISTS_MAX: usize = 500;
@@ -49,6 +50,7 @@ struct Planner<'a> {
     costs: Costs,
     simulator: Simulator<'a>,
     rule: Rule,
+    today: Today,
     constraints: Constraints,
     /// Default timeouts need no change, so they come first until they give trouble.
     timeouts: [Timeouts; 2],
@@ -89,29 +91,60 @@ pub fn plan_with_interim(
     environment: &Environment<'_>,
     on_interim: Option<&OnInterim<'_>>,
 ) -> Result<Outcome, PlanError> {
-    let simulator = Simulator::new(environment, sampling.confidence);
+    check_options(estate)?;
+    let (mut simulator, rule) = (Simulator::new(environment, sampling.confidence), sampling.rule());
+    let costs = Costs::of(estate, &simulator.vocabulary)?;
+    // The first answer should not wait for the confirmation of today's protection.
+    let existing = today::candidate(estate, &costs);
+    let today = today::judge(estate, &existing, (&rule, false), &mut simulator)?;
     let mut planner = Planner {
         estate,
-        costs: Costs::of(estate, &simulator.vocabulary)?,
+        costs,
         simulator,
-        rule: sampling.rule(),
+        rule,
+        today,
         constraints: Constraints::default(),
         timeouts: [Timeouts::Default, Timeouts::Tuned],
         rejected: Vec::new(),
         suspect: None,
         on_interim,
     };
-    planner.check_options()?;
+
     let winner = planner.find()?;
+    planner.today = today::judge(estate, &existing, (&rule, true), &mut planner.simulator)?;
     let decided = planner.constraints.clone();
-    let savings = match winner.as_ref().filter(|winner| winner.targets == estate.targets()) {
-        Some(winner) => {
-            planner.announce(&winner.candidate, &winner.results, Unfinished::Savings)?;
-            planner.savings(winner, environment)?
-        }
-        None => Vec::new(),
+    let mut what_ifs = WhatIfs::default();
+    if let Some(winner) = winner.as_ref().filter(|winner| winner.targets == estate.targets()) {
+        planner.announce(&winner.candidate, &winner.results, Unfinished::Savings)?;
+        what_ifs.savings = planner.savings(winner, environment)?;
+        let search = planner.search(Evidence::All);
+        what_ifs.assumptions =
+            deciding::assumptions(&search, &winner.candidate, existing.annual_cost);
+    }
+    planner.conclude(winner, &decided, &what_ifs, None)
+}
+
+/// An application may allow only protections that no sites of the estate could give. A site that
+/// is merely too far is a conflict instead, because a setting resolves that.
+fn check_options(estate: &Estate) -> Result<(), PlanError> {
+    let mut unlimited = estate.clone();
+    unlimited.options.synchronous_km = u64::MAX;
+    let setups = SiteSetup::all(&unlimited, &[Timeouts::Default]);
+    let lacks_choice = |application: &&_| {
+        setups.iter().all(|setup| Choice::all(estate, application, setup).is_empty())
     };
-    planner.conclude(winner, &decided, &savings, None)
+    let Some(application) = estate.applications.iter().find(lacks_choice) else { return Ok(()) };
+
+    let cause = match estate.sites.len() {
+        1 => "it needs a second [[site]]",
+        _ if estate.clusters[application.cluster].is_in_object_store => {
+            "a cluster on object storage can only have a standby or backups"
+        }
+        _ => "a cluster cannot be stretched between a provider and another site",
+    };
+    let name = &application.name;
+    let message = format!("{name} cannot have the `protection` that it asks for: {cause}");
+    Err(PlanError::NoOption { line: application.line, message })
 }
 
 /// The note that says what an interim result lacks.
@@ -127,27 +160,6 @@ fn remaining_work(unfinished: Unfinished) -> Note {
 impl Planner<'_> {
     fn search(&self, evidence: Evidence) -> Search<'_> {
         Search::new(self.estate, &self.costs, &self.constraints, evidence, self.timeouts)
-    }
-
-    /// An application may allow only protections that the sites cannot give.
-    fn check_options(&self) -> Result<(), PlanError> {
-        let setups = SiteSetup::all(self.estate, self.timeouts);
-        for application in &self.estate.applications {
-            if setups.iter().all(|setup| Choice::all(application, setup).is_empty()) {
-                let cause = match self.estate.sites.len() {
-                    1 => "it needs a second [[site]]",
-                    _ if application.systems.has(System::Kudu) => {
-                        "a witness cannot break ties for Kudu"
-                    }
-                    _ => "no site is within `synchronous_distance`",
-                };
-                let name = &application.name;
-                let message =
-                    format!("{name} cannot have the `protection` that it asks for: {cause}");
-                return Err(PlanError::NoOption { line: application.line, message });
-            }
-        }
-        Ok(())
     }
 
     /// The next finalist and its targets, which are relaxed if nothing meets the estate's.
@@ -168,7 +180,11 @@ impl Planner<'_> {
         targets: &[Targets],
     ) -> Result<Option<Vec<Passed>>, PlanError> {
         let is_relaxed = targets != self.estate.targets();
-        let mut rule = Rule { may_defer: self.timeouts[0] == Timeouts::Default, ..self.rule };
+        // If what runs today meets the targets, its timeouts stay too.
+        let adds_nothing = self.estate.options.describes_today
+            && candidate.choices.iter().all(|choice| choice.is_kept);
+        let may_defer = self.timeouts[0] == Timeouts::Default && !adds_nothing;
+        let mut rule = Rule { may_defer, ..self.rule };
         if is_relaxed {
             (rule.runs, rule.max_runs) = (rule.runs.min(BATCH), None);
         }
@@ -194,7 +210,8 @@ impl Planner<'_> {
                 let counts = self.rule.max_runs.is_none()
                     && rejection.verdict == TargetVerdict::ProvisionallyMissed;
                 let is_firm = counts || rejection.verdict == TargetVerdict::Missed;
-                self.constraints.add(finalist.parts[part].deployment.shape(), constraint, is_firm);
+                let variant = finalist.parts[part].deployment.variant();
+                self.constraints.add(variant, constraint, is_firm);
                 self.suspect = rejection.disaster;
                 self.rejected.extend((!is_relaxed).then_some(*rejection));
             }
@@ -212,7 +229,8 @@ impl Planner<'_> {
         let Some(on_interim) = self.on_interim else { return Ok(()) };
         let targets = self.estate.targets();
         let winner = Winner { candidate: candidate.clone(), targets, results: results.to_vec() };
-        on_interim(Some(self.conclude(Some(winner), &self.constraints, &[], Some(unfinished))?));
+        let (decided, what_ifs) = (&self.constraints, &WhatIfs::default());
+        on_interim(Some(self.conclude(Some(winner), decided, what_ifs, Some(unfinished))?));
         Ok(())
     }
 
@@ -236,7 +254,7 @@ impl Planner<'_> {
         loop {
             (environment.evaluator.progress)("pricing the targets", 0, 1);
             let search = self.search(Evidence::All);
-            let mut all = what_if::savings(&search, &winner.targets, annual_cost);
+            let mut all = what_if::savings(&search, &winner.targets, &winner.candidate);
             if let Some((saving, targets)) = all.first_mut().filter(|_| attempts.next().is_some())
                 && let Some(cheaper) = search.cheapest(Query::of(targets)).candidate
             {
@@ -255,7 +273,7 @@ impl Planner<'_> {
         &self,
         winner: Option<Winner>,
         decided: &Constraints,
-        savings: &[Saving],
+        what_ifs: &WhatIfs,
         unfinished: Option<Unfinished>,
     ) -> Result<Outcome, PlanError> {
         let (estate, own) = (self.estate, self.estate.targets());
@@ -276,13 +294,21 @@ impl Planner<'_> {
         let first_reported_seed =
             if is_screened_only { self.rule.first_seed } else { first_fresh_seed };
         let mut notes = Notes::from_iter(unfinished.map(remaining_work));
+        notes.extend(describe::assumed_links(estate));
         let mut plan = None;
         if let Some(Winner { candidate, targets, results }) = &winner {
             let finalist = &Finalist::new(estate, candidate, targets, decided);
             for part in &finalist.parts {
                 notes.extend(self.simulator.notes(part, first_reported_seed)?);
             }
-            let answer = Answer { finalist, results, search: &search, rule: &self.rule, savings };
+            let answer = Answer {
+                finalist,
+                results,
+                search: &search,
+                rule: &self.rule,
+                what_ifs,
+                is_final: unfinished.is_none(),
+            };
             plan = Some(describe::plan(&answer));
         }
         let is_decided = match &plan {
@@ -302,6 +328,7 @@ impl Planner<'_> {
             unfinished,
             is_firm: is_decided && !has_provisional_miss && unfinished.is_none(),
             currency: estate.prices.currency.clone(),
+            today: self.today.clone(),
             plan,
             closest_plan,
             conflicts: if status == Status::Infeasible { explain(&firm, &own) } else { Vec::new() },

@@ -33,12 +33,18 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
             plan.results.iter().map(|result| result.split_brain_grade).max().unwrap_or_default();
         let repeats = plan.systems.has(System::Kafka) || plan.systems.has(System::Yarn);
         let is_slow = choice.is_stretched && deployment.is_outside_region(setup.partner);
+        let is_fenced_by_staff = choice.is_replicated()
+            && !deployment.is_automatic()
+            && !deployment.shape().needs_lease_agent();
+        let detection = deployment.estate.options.detect_corruption;
+        let backups = plan.backups.iter().filter(|_| part.targets.covers(FailureClass::Logical));
+        let reaches_back = backups.map(|it| detection + it.interval_s.0 <= it.retention_s.0).max();
         let found = [
             (loses(Disaster::SiteLoss), RiskKind::LostWithSite),
             (loses(Disaster::RegionLoss) && !loses(Disaster::SiteLoss), RiskKind::LostWithRegion),
             (loses(Disaster::Ransomware), RiskKind::LostToRansomware),
             (
-                grade == Grade::Divergence || choice.is_replicated() && !setup.has_leases,
+                grade == Grade::Divergence || deployment.is_automatic() && !deployment.has_leases(),
                 RiskKind::Divergence,
             ),
             (is_slow, RiskKind::SlowWrites),
@@ -51,8 +57,15 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
                     .any(|it| is_thin(&it.rto) || is_thin(&it.rpo) || is_close(&it.rto)),
                 RiskKind::ThinMargin,
             ),
-            (passed.cells.iter().any(|(figures, _)| figures.needs_repair), RiskKind::NeedsRepair),
+            (
+                passed.cells.iter().any(|(figures, _)| figures.own.needs_repair),
+                RiskKind::NeedsRepair,
+            ),
             (deployment.shape().needs_lease_agent(), RiskKind::LeaseAgent),
+            (choice.is_stretched, RiskKind::TieBreaker),
+            (is_fenced_by_staff, RiskKind::OnSiteFence),
+            (deployment.cluster().is_in_object_store, RiskKind::ObjectStore),
+            (reaches_back == Some(false), RiskKind::ShortRetention),
             (plan.protection == Protection::ActiveActive, RiskKind::SplitUsers),
             (
                 plan.backups.iter().any(|it| it.interval_s.0 < FREQUENT_BACKUP),
@@ -60,7 +73,7 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
             ),
             (
                 choice.has_local_backups
-                    && !choice.has_remote_backups()
+                    && choice.remote_backups.is_none()
                     && !loses(Disaster::SiteLoss),
                 RiskKind::LocalBackupsOnly,
             ),
@@ -80,7 +93,7 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
     }
 
     // The search keeps to the default limit, so this takes a longer `first_copy`.
-    let mut copies = sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s);
+    let mut copies = sites.iter().filter_map(|site| Some(site.link.as_ref()?.first_copy_s));
     if copies.any(|time| FIRST_COPY < time.0) {
         risks.push(Risk {
             kind: RiskKind::SlowFirstCopy,

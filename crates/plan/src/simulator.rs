@@ -1,6 +1,6 @@
 //! Simulates the designs of finalists, each only once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -15,8 +15,8 @@ use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load
 use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::Disaster;
-use crate::arithmetic::COPY_INTERVALS;
-use crate::design::{Shape, load_text, writes_data};
+use crate::arithmetic::{COPY_INTERVALS, Variant};
+use crate::design::{load_text, writes_data};
 use crate::finalist::Part;
 
 /// The pause between the jobs of the main site while their latency is measured.
@@ -57,7 +57,7 @@ pub(crate) struct Simulator<'a> {
     disasters: BTreeMap<Disaster, hadr_scenario::Disaster>,
     /// By the simulated part of a scenario.
     runs: BTreeMap<Key, CellRuns>,
-    latencies: BTreeMap<Shape, Option<(String, SimDuration)>>,
+    latencies: BTreeMap<Variant, Option<(String, SimDuration)>>,
     /// By the whole scenario.
     figures: BTreeMap<Key, Rc<CellFigures>>,
 }
@@ -113,7 +113,7 @@ impl<'a> Simulator<'a> {
         let whole: Rc<str> = (part.volumes.clone() + &part.simulated).into();
         let key = |disaster: &Disaster| (whole.clone(), *disaster, seeds.start);
         let has_too_few = |known: &Rc<CellFigures>| (known.runs as u64) < seeds.end - seeds.start;
-        let mut missing = disasters.to_vec();
+        let mut missing = Vec::from_iter(BTreeSet::from_iter(disasters.iter().copied()));
         missing.retain(|disaster| self.figures.get(&key(disaster)).is_none_or(has_too_few));
 
         if !missing.is_empty() {
@@ -199,13 +199,13 @@ impl<'a> Simulator<'a> {
         part: &Part<'_>,
         seed: u64,
     ) -> Result<Option<(String, SimDuration)>, PlanError> {
-        // Only synchronous replication delays a write, so shapes that share it share the result.
-        let shape = part.deployment.shape().synchronous_part();
-        if let Some(known) = self.latencies.get(&shape) {
+        // Only synchronous replication delays a write, so designs that share it share the result.
+        let variant = part.deployment.variant().synchronous_part();
+        if let Some(known) = self.latencies.get(&variant) {
             return Ok(known.clone());
         }
 
-        let text = part.deployment.estate.design(shape, COPY_INTERVALS[2]).text();
+        let text = part.deployment.estate.design(variant, COPY_INTERVALS[2]).text();
         let mut design = self.design(part, &text)?;
         for load in &mut design.loads {
             if let Arrival::Closed { pace } = &mut load.arrival {
@@ -220,7 +220,7 @@ impl<'a> Simulator<'a> {
         let services = measured[0].percentiles().filter(|(service, ..)| writes_data(service));
         let latencies = services.map(|(service, [_, p99], _)| (service.to_owned(), p99));
         let slowest = latencies.max_by_key(|(_, p99)| *p99);
-        self.latencies.insert(shape, slowest.clone());
+        self.latencies.insert(variant, slowest.clone());
         Ok(slowest)
     }
 }

@@ -8,6 +8,8 @@ use hadr_campaign::internal::{CellFigures, Grade, next_run_count};
 use hadr_campaign::recovery::{Figure, Seconds};
 use hadr_core::engine::time::SimDuration;
 
+use crate::arithmetic::Deployment;
+use crate::choice::Candidate;
 use crate::constraints::{Constraint, Miss};
 use crate::design::Timeouts;
 use crate::estate::{Measure, Target};
@@ -46,11 +48,25 @@ impl Rule {
     }
 }
 
+/// The runs behind the figures of one disaster.
+#[derive(Clone)]
+pub(crate) struct Figures {
+    pub(crate) own: Rc<CellFigures>,
+    /// Those of another disaster, if the recovery [follows its procedure](Computed::simulated_as).
+    pub(crate) of_rto: Rc<CellFigures>,
+}
+
+impl Figures {
+    pub(crate) fn of(&self, measure: Measure) -> &CellFigures {
+        if measure == Measure::Rto { &self.of_rto } else { &self.own }
+    }
+}
+
 /// The results of one application that passed.
 #[derive(Clone)]
 pub(crate) struct Passed {
     /// By disaster.
-    pub(crate) cells: Vec<(Rc<CellFigures>, TargetVerdict)>,
+    pub(crate) cells: Vec<(Figures, TargetVerdict)>,
     pub(crate) write_latency: Option<(String, SimDuration)>,
 }
 
@@ -72,13 +88,14 @@ impl From<PlanError> for Stop {
     }
 }
 
-pub(crate) fn sample(figures: &CellFigures, measure: Measure) -> &Sample {
-    if measure == Measure::Rto { &figures.samples.rto } else { &figures.samples.rpo }
+pub(crate) fn sample(figures: &Figures, measure: Measure) -> &Sample {
+    let samples = &figures.of(measure).samples;
+    if measure == Measure::Rto { &samples.rto } else { &samples.rpo }
 }
 
 /// The figure to which the target applies, with what the scenario does not know.
 pub(crate) fn tail(
-    figures: &CellFigures,
+    figures: &Figures,
     computed: &Computed,
     measure: Measure,
     confidence: Confidence,
@@ -91,7 +108,7 @@ pub(crate) fn tail(
 /// The runs of an application under one disaster, compared with its targets.
 struct Cell<'a> {
     computed: &'a Computed,
-    figures: Rc<CellFigures>,
+    figures: Figures,
     verdict: TargetVerdict,
     /// The measure with the worse verdict.
     measure: Measure,
@@ -132,14 +149,37 @@ pub(crate) fn screen(
     judges(finalist, rule).iter().map(|judge| judge.screen(suspects, simulator)).collect()
 }
 
+/// Tests only the application at `at`. Without `confirms`, it gets only its screening runs.
+pub(crate) fn test_one(
+    finalist: &Finalist<'_>,
+    (at, confirms): (usize, bool),
+    rule: &Rule,
+    simulator: &mut Simulator<'_>,
+) -> Result<Passed, Stop> {
+    let judge = Judge { finalist, at, part: &finalist.parts[at], rule };
+    let screened = judge.screen(&[], simulator)?;
+    if !confirms {
+        return Ok(screened);
+    }
+    Ok(add_fresh_runs(&[judge], rule, vec![screened], simulator)?.remove(0))
+}
+
 /// Replaces the `results` of the screening with those of fresh runs.
 pub(crate) fn confirm(
     finalist: &Finalist<'_>,
     rule: &Rule,
+    results: Vec<Passed>,
+    simulator: &mut Simulator<'_>,
+) -> Result<Vec<Passed>, Stop> {
+    add_fresh_runs(&judges(finalist, rule), rule, results, simulator)
+}
+
+fn add_fresh_runs(
+    judges: &[Judge<'_>],
+    rule: &Rule,
     mut results: Vec<Passed>,
     simulator: &mut Simulator<'_>,
 ) -> Result<Vec<Passed>, Stop> {
-    let judges = judges(finalist, rule);
     let mut next = Some(rule.runs);
     while let Some(runs) = next {
         next = rule.next_count(runs);
@@ -154,6 +194,28 @@ pub(crate) fn confirm(
         }
     }
     Ok(results)
+}
+
+impl Part<'_> {
+    /// A rejection of this application, without its reason.
+    pub(crate) fn rejection(&self, candidate: &Candidate, verdict: TargetVerdict) -> Rejection {
+        let Deployment { application, choice, .. } = self.deployment;
+        let shape = self.deployment.shape();
+        Rejection {
+            annual_cost: candidate.annual_cost,
+            application: application.name.clone(),
+            protection: choice.protection(application),
+            is_automatic: shape.standby.map(|standby| standby.is_automatic),
+            timeouts: shape.timeouts,
+            disaster: None,
+            measure: None,
+            figure: Figure::UNKNOWN,
+            target_s: None,
+            verdict,
+            unknown_because: None,
+            longest_phase: None,
+        }
+    }
 }
 
 impl Judge<'_> {
@@ -174,22 +236,7 @@ impl Judge<'_> {
     }
 
     fn rejection(&self, verdict: TargetVerdict) -> Box<Rejection> {
-        let deployment = &self.part.deployment;
-        let shape = deployment.shape();
-        Box::new(Rejection {
-            annual_cost: self.finalist.candidate.annual_cost,
-            application: deployment.application.name.clone(),
-            protection: deployment.choice.protection(),
-            is_automatic: shape.standby.map(|standby| standby.is_automatic),
-            timeouts: shape.timeouts,
-            disaster: None,
-            measure: None,
-            figure: Figure::UNKNOWN,
-            target_s: None,
-            verdict,
-            unknown_because: None,
-            longest_phase: None,
-        })
+        Box::new(self.part.rejection(self.finalist.candidate, verdict))
     }
 
     fn write_latency(
@@ -227,13 +274,16 @@ impl Judge<'_> {
         simulator: &mut Simulator<'_>,
     ) -> Result<Vec<Cell<'_>>, Stop> {
         let computed = indexes.iter().map(|index| &self.part.computed[*index]);
-        let disasters = Vec::from_iter(computed.clone().map(|computed| computed.disaster));
-        let figures = simulator.figures(step, self.part, &disasters, seeds)?;
-        let cells = computed.zip(figures).map(|(computed, figures)| self.cell(computed, figures));
+        let pairs = computed.clone().flat_map(|it| [it.disaster, it.simulated_as(Measure::Rto)]);
+        let figures = simulator.figures(step, self.part, &Vec::from_iter(pairs), seeds)?;
+        let cells = computed.zip(figures.chunks(2)).map(|(computed, pair)| {
+            self.cell(computed, Figures { own: pair[0].clone(), of_rto: pair[1].clone() })
+        });
         let cells = Vec::from_iter(cells);
 
         if !self.part.deployment.estate.options.allows_divergence
-            && let Some(cell) = cells.iter().find(|it| it.figures.split_brain == Grade::Divergence)
+            && let Some(cell) =
+                cells.iter().find(|it| it.figures.own.split_brain == Grade::Divergence)
         {
             let mut rejection = self.rejection(TargetVerdict::Missed);
             rejection.disaster = Some(cell.computed.disaster);
@@ -268,7 +318,7 @@ impl Judge<'_> {
     /// The targets of a disaster, less what is added to the scenario's results.
     fn limits(&self, computed: &Computed) -> impl Iterator<Item = (Measure, Seconds)> {
         let limit = |measure| {
-            let limit = self.part.targets.get(Target::of(measure, computed.disaster.class()))?;
+            let limit = self.part.limit(computed, measure)?;
             Some((measure, Seconds(limit.saturating_sub(computed.added(measure)))))
         };
         [Measure::Rpo, Measure::Rto].map(limit).into_iter().flatten()
@@ -277,18 +327,18 @@ impl Judge<'_> {
     /// Whether the runs show trouble that tuned timeouts might avoid.
     fn is_doubtful(&self, Cell { computed, figures, verdict, .. }: &Cell<'_>) -> bool {
         let has_miss = |(measure, limit)| 0 < sample(figures, measure).runs_over(limit);
-        figures.needs_repair
-            || LASTING_DEGRADATION < figures.degraded
+        figures.own.needs_repair
+            || LASTING_DEGRADATION < figures.own.degraded
             || TargetVerdict::ProvisionallyMet < *verdict
             || self.limits(computed).any(has_miss)
     }
 
-    fn cell<'a>(&self, computed: &'a Computed, figures: Rc<CellFigures>) -> Cell<'a> {
+    fn cell<'a>(&self, computed: &'a Computed, figures: Figures) -> Cell<'a> {
         let verdicts = self.limits(computed).map(|(measure, limit)| {
             let only = |wanted| (measure == wanted).then_some(limit.0);
             let mut targets = Targets::new(only(Measure::Rto), only(Measure::Rpo), None);
             targets.confidence = self.rule.confidence;
-            (figures.samples.verdict(computed.disaster.class(), &targets), measure)
+            (figures.of(measure).samples.verdict(computed.disaster.class(), &targets), measure)
         });
         let worst = verdicts.max_by_key(|(verdict, _)| *verdict);
         let (verdict, measure) = worst.unwrap_or((TargetVerdict::Met, Measure::Rto));
@@ -301,15 +351,15 @@ impl Judge<'_> {
         let confidence = self.rule.confidence;
         let own = sample(figures, measure);
         let added = computed.added(measure);
-        let limit = self.part.targets.limit(measure, computed.disaster.class());
+        let limit = self.part.limit(computed, measure).unwrap_or(SimDuration::MAX);
 
         let better = own.thresholds(confidence).into_iter().filter(|it| it.verdict < verdict);
         let least_target =
             better.map(|it| it.from_s.0.saturating_add(added)).find(|it| limit < *it);
         // No looser target helps a design whose recovery time is unknown.
-        let rto_unknown_because = figures.samples.rto.unknown_because();
+        let rto_unknown_because = sample(figures, Measure::Rto).unknown_because();
         let never_returns = verdict == TargetVerdict::Unknown && rto_unknown_because.is_some();
-        let is_permanent = figures.samples.rpo.worst() == Figure::PERMANENT;
+        let is_permanent = sample(figures, Measure::Rpo).worst() == Figure::PERMANENT;
         let choice = self.part.deployment.choice;
         let miss = Miss {
             disaster: computed.disaster,
@@ -327,7 +377,8 @@ impl Judge<'_> {
         } else {
             tail(figures, computed, measure, confidence)
         };
-        rejection.target_s = Some(Seconds(limit));
+        rejection.target_s =
+            Some(Seconds(self.part.targets.limit(measure, computed.disaster.class())));
         let phases = measured(self.rule, self.part, computed, figures, measure).phases;
         rejection.longest_phase = phases.into_iter().max_by_key(|it| it.s).map(|it| it.name);
         let reason = own.unknown_because().or(rto_unknown_because);

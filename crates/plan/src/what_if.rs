@@ -8,14 +8,18 @@ use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Protection;
+use crate::choice::Candidate;
 use crate::conflicts::{limit, members_of, minimal};
 use crate::constraints::Evidence;
+use crate::cost::Bill;
 use crate::design::REGION_KM;
 use crate::estate::{Measure, Target, Targets, ladder};
 use crate::outcome::{Alternative, Saving};
 use crate::search::{Query, Search};
 
 const SAVINGS_MAX: usize = 5;
+/// Each target needs a search, so only those of the dearest applications are priced.
+const PRICED_APPLICATIONS_MAX: usize = 8;
 
 /// The other protections of the application at `at`.
 pub(crate) fn alternatives(
@@ -30,7 +34,7 @@ pub(crate) fn alternatives(
         let only = Some((at, protection));
         let annual_cost = search.estimate(Query { targets, only }, u64::MAX);
         let own = annual_cost.is_none().then(|| members_of(at, &targets[at]));
-        let mut obstacles = own.map(|own| minimal(search, own, only)).unwrap_or_default();
+        let mut obstacles = own.map(|own| minimal(search, (&[], own), only)).unwrap_or_default();
         // A longer list explains nothing. It also results if the obstacle is another application.
         obstacles.truncate(if 2 < obstacles.len() { 0 } else { 2 });
         let ruled_out_by = obstacles.iter().map(|it| limit(search.estate, at, it.1, Some(it.2)));
@@ -93,7 +97,7 @@ impl Knob {
 pub(crate) fn savings(
     search: &Search<'_>,
     targets: &[Targets],
-    annual_cost: u64,
+    plan: &Candidate,
 ) -> Vec<(Saving, Vec<Targets>)> {
     const SINGLE: [(&[Measure], bool); 5] = [
         (&[Measure::Rto], false),
@@ -102,12 +106,19 @@ pub(crate) fn savings(
         (&[Measure::Rpo], true),
         (&[Measure::WriteLatency], false),
     ];
+    let annual_cost = plan.annual_cost;
+    let bill = Bill::of(search.estate, search.costs, plan, targets);
+    let mut priced = Vec::from_iter(0..targets.len());
+    priced.sort_by_key(|at| Reverse(bill.applications[*at].added));
+    priced.truncate(PRICED_APPLICATIONS_MAX);
+    priced.sort_unstable();
+
     let most = |knob: Knob| {
         let cost = knob.cost_at(search, targets, *knob.steps(targets).last()?, annual_cost)?;
         Some((annual_cost - cost, knob))
     };
     let mut knobs = Vec::new();
-    for at in 0..targets.len() {
+    for at in priced {
         let single = Vec::from_iter(
             SINGLE
                 .iter()

@@ -114,7 +114,7 @@ impl Config {
         if let Home::ThreeRegions { .. } = design.shape.home {
             self.set("hdfs", "hadr.topology.level", "region", "");
         }
-        if design.shape.systems.has(System::Hdfs) {
+        if design.has_snapshots() {
             let interval = seconds(design.snapshot_interval());
             let why = "Replication also copies an accidental delete. Snapshots undo it for a day.";
             self.set("hdfs", "hadr.snapshot-policy.interval", interval, why);
@@ -207,6 +207,10 @@ impl Config {
         self.set("sites", "hadr.site-failover.response-time", seconds(operators.response), why);
         self.set("sites", "hadr.site-failover.decision", seconds(operators.decision), "");
         self.set("sites", "hadr.site-failover.step", seconds(operators.step), "");
+        if design.planned.has_on_site_fence && shape.is_replicated() && !shape.has_leases() {
+            let why = "Without leases, the staff of an isolated site must stop its writers.";
+            self.set("sites", "hadr.site-failover.on-site-fence", true, why);
+        }
         if shape.is_automatic() && shape.home != Home::SingleSite {
             let why = "The stretched cluster must get the time to recover by itself.";
             self.set("sites", "hadr.site-failover.threshold", 6, why);

@@ -18,7 +18,7 @@ pub(crate) use self::procedure::writes_data;
 pub use self::systems::{System, Systems};
 
 /// Sites up to this distance apart are in one region.
-pub(crate) const REGION_KM: u64 = 100;
+pub const REGION_KM: u64 = 100;
 /// One way: a round trip over 1,000 km takes 25 ms.
 const LATENCY_NS_PER_KM: u64 = 12_500;
 /// The equipment at both ends, however close two sites are.
@@ -77,6 +77,10 @@ pub struct Shape {
 }
 
 impl Shape {
+    pub(crate) fn is_stretched(&self) -> bool {
+        self.home != Home::SingleSite
+    }
+
     pub(crate) fn has_leases(&self) -> bool {
         self.standby.is_some_and(|standby| standby.has_leases)
     }
@@ -154,6 +158,21 @@ pub struct DesignParams<'a> {
     pub operators: Operators,
     /// The user's own, which replace the design's.
     pub settings: &'a [Setting],
+    pub planned: PlannedParts,
+}
+
+/// What a plan decides beyond the shape. The default is a design as `hadr compare` has them.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct PlannedParts {
+    /// What the links to the partner and to the remote site deliver, if they are limited.
+    pub(crate) partner_gbit_s: Option<f64>,
+    pub(crate) remote_gbit_s: Option<f64>,
+    /// For files whose protection stays as it is today.
+    pub(crate) lacks_snapshots: bool,
+    /// Whether staff close an isolated site before a manual failover without leases.
+    pub(crate) has_on_site_fence: bool,
+    /// Whether a script resolves a cut between the halves of a stretched cluster.
+    pub(crate) has_tie_breaker: bool,
 }
 
 impl DesignParams<'_> {
@@ -169,6 +188,10 @@ impl DesignParams<'_> {
             procedure::runbook(self),
         ];
         Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("\n")
+    }
+
+    pub(crate) const fn has_snapshots(&self) -> bool {
+        self.shape.systems.has(System::Hdfs) && !self.planned.lacks_snapshots
     }
 
     pub(crate) fn snapshot_interval(&self) -> SimDuration {

@@ -72,7 +72,8 @@ pub(super) fn run(design: &DesignParams<'_>) -> String {
     let horizon = match shape.standby {
         None => "50m",
         Some(standby) if standby.kind == StandbyKind::Cold => "12h",
-        Some(_) => "3h",
+        // It outlasts `long-isolation`, after which the mirrors must still deliver their backlog.
+        Some(_) => "4h",
     };
     let mut text = format!(
         "[run]\nwarm_up = {warm_up:?}       # covers the first copy\nhorizon = {horizon:?}\n\

@@ -56,6 +56,10 @@ impl Systems {
         self.has(System::Hdfs) || self.has(System::Hbase)
     }
 
+    pub(crate) const fn includes(self, other: Systems) -> bool {
+        self.0 & other.0 == other.0
+    }
+
     pub fn names(self) -> impl Iterator<Item = &'static str> {
         System::ALL.into_iter().filter(move |(system, ..)| self.has(*system)).map(|row| row.1)
     }

@@ -2,6 +2,8 @@
 
 use std::fmt::Write;
 
+use hadr_campaign::internal::whole;
+
 use super::{DesignParams, Home, StandbyKind, System, duration_text, one_way_latency};
 
 /// The distance of the users and of all sites without one of their own, if no site is farther.
@@ -120,9 +122,16 @@ pub(super) fn sites(design: &DesignParams<'_>) -> String {
     let farthest = sites.iter().filter_map(|site| site.3).fold(USERS_KM, u64::max);
     let _ = write!(text, "\n[network.wan]\n{}", latency(farthest));
     for (name, km) in sites.iter().filter_map(|site| Some((site.0, site.3?))) {
-        if km != farthest || km <= design.region_km {
+        let gbit_s = match name {
+            "partner" => design.planned.partner_gbit_s,
+            "remote" => design.planned.remote_gbit_s,
+            // A witness stores data only for Kudu, and then has a link like the partner's.
+            _ => design.planned.partner_gbit_s.filter(|_| shape.systems.has(System::Kudu)),
+        };
+        if km != farthest || km <= design.region_km || gbit_s.is_some() {
             let _ = write!(text, "\n[[network.pair]]\nbetween = [\"main\", {name:?}]\n");
             text.push_str(&latency(km));
+            text.extend(gbit_s.map(bandwidth));
         }
     }
     text
@@ -132,6 +141,11 @@ fn latency(km: u64) -> String {
     let least = one_way_latency(km);
     let [least, excess] = [least, least.scaled(1, 25)].map(duration_text);
     format!("latency_min = {least:?}      # {km} km\nlatency_excess_mean = {excess:?}\n")
+}
+
+fn bandwidth(gbit_s: f64) -> String {
+    let bytes_s = whole(gbit_s * 125e6);
+    format!("bandwidth = {bytes_s}      # bytes per second: the link delivers {gbit_s:.3} Gbit/s\n")
 }
 
 /// The entries of `[topology.roles]`, in the order in which roles are first added.
@@ -210,6 +224,9 @@ pub(super) fn roles(design: &DesignParams<'_>) -> String {
     if design.shape.systems.has(System::Metastore) {
         add_metastore(&mut roles, design, &home);
     }
+    if is_spread && design.planned.has_tie_breaker {
+        roles.in_racks("tie-breaker", &["a", "b", "w"], "");
+    }
     roles.text()
 }
 
@@ -237,7 +254,7 @@ fn add_cluster(
         roles.add("zkfc", masters.len(), &[], group);
         roles.in_racks("datanode", cluster.datanodes, shared);
     }
-    if systems.has(System::Hdfs) && (!is_remote || design.shape.is_active_active()) {
+    if design.has_snapshots() && (!is_remote || design.shape.is_active_active()) {
         roles.in_racks("snapshot-policy", &[cluster.jobs], group);
     }
     if systems.has(System::Hbase) {

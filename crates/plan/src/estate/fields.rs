@@ -6,6 +6,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::syntax::tree::{Node, Value};
 
+use super::keys::{self, Key};
 use super::{notation, units};
 
 pub(super) type Read<T> = Result<T, SpannedError>;
@@ -21,15 +22,44 @@ pub(super) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    pub(super) fn new(node: &'a Node, what: &'a str, known: &[&str]) -> Read<Fields<'a>> {
+    pub(super) fn new(node: &'a Node, what: &'a str, known: &[Key]) -> Read<Fields<'a>> {
         let table = node.table().ok_or_else(|| expected(node, &format!("a table for {what}")))?;
-        match table.iter().find(|(name, _)| !known.contains(&name.as_str())) {
-            Some((name, entry)) => {
-                let field = format!("field of {what}");
-                Err(SpannedError::unknown(entry.place, &field, name, known.iter().copied()))
-            }
-            None => Ok(Fields { node, what }),
+        let names = || known.iter().map(|key| key.name);
+        let Some((name, entry)) = table.iter().find(|(name, _)| names().all(|it| it != *name))
+        else {
+            return Ok(Fields { node, what });
+        };
+
+        // TOML adds a line at the end of a file to its last table.
+        if keys::options().any(|option| option.name == name) {
+            let message = format!("`{name}` applies to the whole estate, but is in {what}");
+            let error = SpannedError::at(entry.place, message);
+            return Err(error.hint("move it above the first table"));
         }
+        Err(SpannedError::unknown(entry.place, &format!("field of {what}"), name, names()))
+    }
+
+    /// The field `name`, which must differ from those that are `taken`.
+    pub(super) fn unique_name<'b>(
+        self,
+        mut taken: impl Iterator<Item = &'b String>,
+    ) -> Read<String> {
+        self.required("name", "\"a name\"", |node| {
+            let name = name(node)?;
+            match taken.any(|other| *other == name) {
+                true => {
+                    Err(SpannedError::at(node.place, format!("the name {name:?} is used twice"))
+                        .hint("rename or remove one"))
+                }
+                false => Ok(name),
+            }
+        })
+    }
+
+    /// The error for an estate without any `[[name]]`.
+    pub(super) fn missing(self, name: &str) -> SpannedError {
+        SpannedError::at(self.node.place, format!("the estate has no [[{name}]]"))
+            .hint("`hadr init --estate` writes an example")
     }
 
     pub(super) fn optional<T>(
@@ -140,4 +170,20 @@ pub(super) fn factor(node: &Node, max: f64) -> Read<f64> {
 pub(super) fn share(node: &Node, min_percent: f64) -> Read<f64> {
     let what = format!("a percentage from {min_percent} to 100, such as \"50%\"");
     quantity(node, units::percentage, min_percent / 100.0..=1.0, &what)
+}
+
+pub(super) fn price(node: &Node) -> Read<f64> {
+    let what = "a price from 0 to 1000000000, without a currency, such as 30";
+    quantity(node, |text| text.replace('_', "").parse().ok(), 0.0..=1e9, what)
+}
+
+/// The position of the name that `node` gives, among the `names` of some kind of table.
+pub(super) fn position<'a>(
+    node: &Node,
+    what: &str,
+    names: impl Iterator<Item = &'a str> + Clone,
+) -> Read<usize> {
+    let name = text(node)?;
+    let found = names.clone().position(|known| known == name.trim());
+    found.ok_or_else(|| SpannedError::unknown(node.place, what, name, names))
 }

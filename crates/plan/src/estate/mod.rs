@@ -1,21 +1,33 @@
 //! What a business has and needs: sites, applications and targets, without any daemon.
 
+mod applications;
 mod fields;
 mod format;
+mod keys;
 pub mod notation;
 mod reader;
+mod schema;
+mod sites;
 mod targets;
+#[cfg(test)]
+mod tests;
+mod today;
 pub mod units;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::assumptions::price_list::PriceList;
 
 pub use self::format::other_format_error;
-pub use self::reader::{APPLICATIONS_MAX, EstateFile, Reference};
+pub use self::reader::{EstateFile, NamedFiles, Reference};
+pub use self::schema::{schema, with_defaults};
 pub use self::targets::{Measure, Target};
 pub(crate) use self::targets::{Targets, ladder};
+pub(crate) use self::today::{ExistingBackup, Today};
 use crate::Protection;
 use crate::design::{Operators, REGION_KM, Setting, Systems};
+
+pub(crate) const SITES_MAX: usize = 6;
+pub const APPLICATIONS_MAX: usize = 50;
 
 /// An estate with its prices and settings. Its lists are sorted, so that the order in the file
 /// changes nothing.
@@ -23,12 +35,16 @@ use crate::design::{Operators, REGION_KM, Setting, Systems};
 pub struct Estate {
     /// Production, and then the candidates by distance.
     pub(crate) sites: Vec<Site>,
+    /// Each application is the tenant of one.
+    pub(crate) clusters: Vec<Cluster>,
     /// In order of RTO.
     pub(crate) applications: Vec<Application>,
     /// With the estate's own rates and lead times.
     pub(crate) prices: PriceList,
+    pub(crate) provider_prices: PriceList,
     pub(crate) options: Options,
-    pub(crate) configuration: Configuration,
+    /// The estate's, and then those of single clusters.
+    pub(crate) configurations: Vec<Configuration>,
 }
 
 /// What the designs take from the user's configuration files.
@@ -51,9 +67,17 @@ impl Configuration {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Options {
+    /// Whether the file says what runs today. Otherwise production itself is yet to be built.
+    pub(crate) describes_today: bool,
     pub(crate) allows_divergence: bool,
     /// The peak rate of writes, as a multiple of the mean.
     pub(crate) peak_factor: f64,
+    /// The share of its line rate that a link delivers.
+    pub(crate) link_efficiency: f64,
+    /// The share of an RTO target that a recovery with a bulk transfer must leave unused.
+    pub(crate) margin: f64,
+    /// `None` if the first copy must go over the link.
+    pub(crate) shipping_per_tb: Option<f64>,
     pub(crate) witness_km: u64,
     /// The farthest that a cluster may be stretched.
     pub(crate) synchronous_km: u64,
@@ -68,7 +92,20 @@ pub(crate) struct Site {
     pub(crate) name: String,
     /// From the production site.
     pub(crate) km: u64,
+    pub(crate) kind: SiteKind,
+    /// Its own time to get servers running.
+    pub(crate) provision: Option<SimDuration>,
     pub(crate) link: Option<ExistingLink>,
+    /// The user's annual price of more bandwidth to it.
+    pub(crate) price_per_gbit_s: Option<f64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SiteKind {
+    /// Needs floor space and staff if clusters run there.
+    Candidate,
+    Owned,
+    Provider,
 }
 
 impl Site {
@@ -82,6 +119,23 @@ impl Site {
 pub(crate) struct ExistingLink {
     pub(crate) gbit_s: f64,
     pub(crate) is_upgradable: bool,
+    /// Whether the estate has copies at the site today, but does not state their link.
+    pub(crate) is_assumed: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Cluster {
+    /// `None` for the cluster of an application that shares none.
+    pub(crate) name: Option<String>,
+    pub(crate) systems: Systems,
+    /// The data servers that run today, unless it is sized by storage.
+    pub(crate) servers: Option<u64>,
+    /// Whether its files are in an object store that outlives any one site of the home region.
+    pub(crate) is_in_object_store: bool,
+    /// An index into the estate's configurations.
+    pub(crate) configuration: usize,
+    /// Indexes into the estate's applications, in ascending order.
+    pub(crate) tenants: Vec<usize>,
 }
 
 #[derive(Clone, Debug)]
@@ -90,6 +144,7 @@ pub(crate) struct Application {
     /// Of its scenario.
     pub(crate) file_stem: String,
     pub(crate) line: usize,
+    pub(crate) cluster: usize,
     pub(crate) systems: Systems,
     pub(crate) data_tb: f64,
     pub(crate) daily_change_tb: f64,
@@ -97,10 +152,11 @@ pub(crate) struct Application {
     pub(crate) storage_factor: Option<f64>,
     /// The share of its compute capacity that it needs after a site failover.
     pub(crate) capacity_after_failover: f64,
-    /// The least time for which backups are kept.
+    /// The least time for which new backups are kept.
     pub(crate) retention: SimDuration,
     pub(crate) protections: Vec<Protection>,
     pub(crate) targets: Targets,
+    pub(crate) today: Today,
 }
 
 impl Estate {
@@ -113,8 +169,26 @@ impl Estate {
         self.applications[0].targets.get(Target::FIRST_COPY)
     }
 
-    pub(crate) const fn can_stretch_to(&self, site: &Site) -> bool {
-        site.km <= self.options.synchronous_km
+    /// A provider's servers cannot join a cluster that runs elsewhere.
+    pub(crate) fn can_stretch_to(&self, site: &Site) -> bool {
+        let is_provider = |site: &Site| site.kind == SiteKind::Provider;
+        site.km <= self.options.synchronous_km && is_provider(site) == is_provider(&self.sites[0])
+    }
+
+    pub(crate) fn configuration_of(&self, application: &Application) -> &Configuration {
+        &self.configurations[self.clusters[application.cluster].configuration]
+    }
+
+    pub(crate) fn prices_at(&self, site: usize) -> &PriceList {
+        match self.sites[site].kind {
+            SiteKind::Provider => &self.provider_prices,
+            SiteKind::Candidate | SiteKind::Owned => &self.prices,
+        }
+    }
+
+    /// The time to get new servers running in a site.
+    pub(crate) fn provision(&self, site: usize) -> SimDuration {
+        self.sites[site].provision.unwrap_or(self.prices_at(site).recovery.provision)
     }
 
     pub(crate) fn restore_gbit_s(&self) -> f64 {

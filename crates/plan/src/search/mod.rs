@@ -2,27 +2,32 @@
 
 mod needs;
 mod packing;
+mod run;
 #[cfg(test)]
 mod tests;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use self::needs::{Need, undominated};
-pub(crate) use self::packing::load;
-use self::packing::{Orders, Packing, Progress};
+use self::needs::{Need, Standard, undominated};
+use self::packing::Problem;
+use self::run::{Effort, Offer, Run};
 use crate::Protection;
 use crate::arithmetic::{Deployment, Queue};
-use crate::choice::{Candidate, Choice, SiteSetup};
+use crate::choice::{Candidate, Choice};
 use crate::constraints::{Constraints, Evidence};
-use crate::cost::{self, Costs};
+use crate::cost::{Costs, setup_cost};
 use crate::design::Timeouts;
-use crate::estate::{Estate, Targets};
+use crate::estate::{Estate, Target, Targets};
+use crate::setup::SiteSetup;
 
-/// The partial plans that are tried for one setup and one pair of bandwidths.
-const NODES: u64 = 500_000;
-/// The same for a first bound, and for the many questions that only explain the answer.
-const QUICK_NODES: u64 = 2_000;
+/// For the many questions that only explain the answer.
+const QUICK: Effort = Effort { per_packing: 500, in_all: 10_000 };
+/// A first pass over all setups, whose result lets the thorough one skip most of them.
+const SURVEY: Effort = Effort { per_packing: 300, in_all: 500_000 };
+const THOROUGH: Effort = Effort { per_packing: 100_000, in_all: 500_000 };
+/// For the question whether there is any plan. It needs only the fastest links of each setup.
+const EXISTENCE_NODES: u64 = 2_000;
 /// Explanations vary one application at a time, so few of its requests recur.
 const REQUESTS_KEPT: usize = 3;
 
@@ -35,7 +40,10 @@ pub(crate) struct Search<'a> {
     pub(crate) costs: &'a Costs,
     pub(crate) constraints: &'a Constraints,
     evidence: Evidence,
-    setups: Vec<SiteSetup>,
+    /// Whether manual work takes twice its median. A plan found so is likely to pass its runs.
+    pub(crate) is_cautious: bool,
+    /// Each with the cost of its sites and staff.
+    setups: Vec<(SiteSetup, u64)>,
     /// By setup and application.
     needs: RefCell<Vec<Remembered>>,
 }
@@ -70,9 +78,12 @@ impl<'a> Search<'a> {
         evidence: Evidence,
         timeouts: [Timeouts; 2],
     ) -> Search<'a> {
-        let setups = SiteSetup::all(estate, timeouts);
+        // Only the simulation tells the two kinds of timeouts apart.
+        let are_alike = constraints.is_empty() || evidence == Evidence::ArithmeticOnly;
+        let setups = SiteSetup::all(estate, &timeouts[..if are_alike { 1 } else { 2 }]);
+        let setups = Vec::from_iter(setups.iter().map(|it| (*it, setup_cost(estate, it))));
         let needs = RefCell::new(vec![Vec::new(); setups.len() * estate.applications.len()]);
-        Search { estate, costs, constraints, evidence, setups, needs }
+        Search { estate, costs, constraints, evidence, is_cautious: false, setups, needs }
     }
 
     /// The same search of another estate or with other evidence.
@@ -87,84 +98,67 @@ impl<'a> Search<'a> {
     }
 
     pub(crate) fn cheapest(&self, query: Query<'_>) -> Found {
-        // A good bound spares most of the work at the bandwidths that are too low.
-        let quick = self.run(query, u64::MAX, QUICK_NODES, false);
-        if quick.is_complete {
-            return quick;
+        let survey = self.run(query, u64::MAX, SURVEY);
+        if survey.is_complete {
+            return survey;
         }
-        let bound = quick.candidate.as_ref().map_or(u64::MAX, |it| it.annual_cost + 1);
-        let found = self.run(query, bound, NODES, false);
-        Found { candidate: found.candidate.or(quick.candidate), ..found }
+        let bound = survey.candidate.as_ref().map_or(u64::MAX, |it| it.annual_cost + 1);
+        let found = self.run(query, bound, THOROUGH);
+        Found { candidate: found.candidate.or(survey.candidate), ..found }
     }
 
-    /// The cost of the cheapest plan that a short search finds below `bound`.
+    /// The cheapest plan that a short search finds below `bound`.
+    pub(crate) fn quick(&self, query: Query<'_>, bound: u64) -> Option<Candidate> {
+        self.run(query, bound, QUICK).candidate
+    }
+
     pub(crate) fn estimate(&self, query: Query<'_>, bound: u64) -> Option<u64> {
-        self.run(query, bound, QUICK_NODES, false).candidate.map(|it| it.annual_cost)
+        self.quick(query, bound).map(|candidate| candidate.annual_cost)
     }
 
     pub(crate) fn has_plan(&self, query: Query<'_>) -> bool {
-        self.run(query, u64::MAX, QUICK_NODES, true).candidate.is_some()
+        let orders = &Queue::ALL.map(|queue| queue.order(self.estate, query.targets));
+        let widest =
+            (0..self.setups.len()).filter(|at| !self.setups[*at].0.is_subsumed(self.estate));
+        let mut offers = widest.filter_map(|at| self.offer(at, query, orders));
+        offers.any(|offer| offer.has_plan(EXISTENCE_NODES))
     }
 
-    fn run(&self, query: Query<'_>, mut bound: u64, nodes: u64, wants_any: bool) -> Found {
-        let estate = self.estate;
-        let orders: Orders = Queue::ALL.map(|queue| queue.order(estate, query.targets));
-        let mut found = Found { candidate: None, is_complete: true };
-        for (index, setup) in self.setups.iter().enumerate() {
-            let fixed = cost::total(&cost::of_setup(estate, setup));
-            let needs = (0..query.targets.len()).map(|at| self.needs(index, at, query));
-            let needs = needs.map(|own| Some(own).filter(|own| !own.is_empty()));
-            let Some(needs) = needs.collect::<Option<Vec<_>>>() else { continue };
+    fn run(&self, query: Query<'_>, bound: u64, effort: Effort) -> Found {
+        let orders = &Queue::ALL.map(|queue| queue.order(self.estate, query.targets));
+        let affordable = (0..self.setups.len()).filter(|at| self.setups[*at].1 < bound);
+        Run::new(bound, effort).best_of(affordable.filter_map(|at| self.offer(at, query, orders)))
+    }
 
-            let [remote, partner] = setup.link_sites().map(|site| cost::link_options(estate, site));
-            let fastest = [&remote, &partner].map(|options| options[options.len() - 1].0);
-            let Some(best_case) = Packing::new(estate, &needs, &orders, fastest) else { continue };
-            let least = best_case.least_cost();
-            let total_use: f64 = needs.iter().map(|own| most_partner_use(own)).sum();
-
-            for (partner_gbit_s, partner_cost) in partner {
-                for &(remote_gbit_s, remote_cost) in &remote {
-                    let shared = fixed + partner_cost + remote_cost;
-                    if bound <= shared + least {
-                        break;
-                    }
-                    let links = [remote_gbit_s, partner_gbit_s];
-                    let Some(mut packing) = Packing::new(estate, &needs, &orders, links) else {
-                        continue;
-                    };
-                    let mut progress = Progress {
-                        bound: bound - shared,
-                        best: None,
-                        nodes_left: nodes,
-                        wants_any,
-                    };
-                    packing.solve(&mut progress);
-                    found.is_complete &= 0 < progress.nodes_left;
-                    if let Some(choices) = progress.best {
-                        bound = shared + progress.bound;
-                        found.candidate =
-                            Some(Candidate { setup: *setup, links, choices, annual_cost: bound });
-                        if wants_any {
-                            return found;
-                        }
-                    }
-                }
-                // Nothing is restored over this link, so more of it would not help.
-                if total_use < partner_gbit_s {
-                    break;
-                }
-            }
-        }
-        found
+    /// `None` if some application has no usable choice in the setup at `index`.
+    fn offer<'b>(
+        &'b self,
+        index: usize,
+        query: Query<'_>,
+        orders: &'b [Vec<usize>; Queue::ALL.len()],
+    ) -> Option<Offer<'b>> {
+        let needs = (0..query.targets.len()).map(|at| self.needs(index, at, query));
+        let needs = needs.map(|own| Some(own).filter(|own| !own.is_empty()));
+        let needs = needs.collect::<Option<Vec<_>>>()?;
+        let is_used =
+            |site: &usize| needs.iter().any(|own| own.iter().any(|need| need.links[*site].is_used));
+        let linked = (1..self.estate.sites.len()).filter(is_used).collect();
+        let first_copy_max = query.targets[0].get(Target::FIRST_COPY);
+        let problem = Problem { estate: self.estate, needs, orders, linked, first_copy_max };
+        let (setup, fixed_cost) = self.setups[index];
+        Offer::new(problem, setup, (index, fixed_cost))
     }
 
     fn needs(&self, setup_index: usize, at: usize, query: Query<'_>) -> Rc<[Need]> {
         let only = query.only.filter(|(index, _)| *index == at).map(|(_, protection)| protection);
-        let (request, mut all) = ((query.targets[at], only), self.needs.borrow_mut());
+        let mut targets = query.targets[at];
+        // The first copy concerns the links, and not one application's choices.
+        targets.set(Target::FIRST_COPY, None);
+        let (request, mut all) = ((targets, only), self.needs.borrow_mut());
         let recent = &mut all[setup_index * query.targets.len() + at];
         let entry = match recent.iter().position(|(known, _)| *known == request) {
             Some(position) => recent.remove(position),
-            None => (request, self.find_needs(&self.setups[setup_index], at, &request).into()),
+            None => (request, self.find_needs(&self.setups[setup_index].0, at, &request).into()),
         };
         recent.truncate(REQUESTS_KEPT - 1);
         recent.insert(0, entry);
@@ -173,22 +167,13 @@ impl<'a> Search<'a> {
 
     fn find_needs(&self, setup: &SiteSetup, at: usize, (targets, only): &Request) -> Vec<Need> {
         let (estate, application) = (self.estate, &self.estate.applications[at]);
-        let choices = Choice::all(application, setup).into_iter();
-        let asked = choices.filter(|choice| only.is_none_or(|only| only == choice.protection()));
+        let choices = Choice::all(estate, application, setup).into_iter();
+        let asked = choices.filter(|it| only.is_none_or(|only| only == it.protection(application)));
         undominated(asked.filter_map(|choice| {
             let deployment = Deployment { estate, application, setup, choice };
-            let cost = cost::total(&self.costs.of_application(at, &deployment).cost);
-            Need::of(
-                &deployment,
-                cost,
-                targets,
-                &self.constraints.about(deployment.shape(), self.evidence),
-            )
+            let known = self.constraints.about(deployment.variant(), self.evidence);
+            let standard = Standard { targets, known, is_cautious: self.is_cautious };
+            Need::of(&deployment, self.costs, &standard)
         }))
     }
-}
-
-fn most_partner_use(needs: &[Need]) -> f64 {
-    let uses = needs.iter().flat_map(|need| [need.link_use, need.first_copy_use]);
-    uses.map(|used| used[crate::choice::PARTNER]).fold(0.0, f64::max)
 }

@@ -1,90 +1,186 @@
-//! What each usable choice of one application takes of the shared links and restore bandwidth.
+//! What each usable choice of one application takes of the shared links, restore bandwidth and
+//! servers.
 
+use hadr_campaign::internal::seconds;
 use hadr_core::engine::time::SimDuration;
 
-use crate::Disaster;
-use crate::arithmetic::{Deployment, Queue, Restore};
-use crate::choice::{Choice, Links};
+use crate::arithmetic::{Deployment, Queue, Restore, Route, Transfer};
+use crate::choice::Choice;
 use crate::constraints::Known;
-use crate::estate::{Measure, Target, Targets};
+use crate::cost::{self, Costs, Usage};
+use crate::design::System;
+use crate::estate::{Measure, SITES_MAX, Target, Targets};
+use crate::traffic::{KUDU_GBIT_S, Traffic};
+
+/// What an application needs of one link.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct LinkNeed {
+    pub(super) is_used: bool,
+    pub(super) traffic: Traffic,
+    /// The rate that must be left beside the mean traffic of all applications.
+    pub(super) spare_gbit_s: f64,
+    /// The highest load at which its RPO holds.
+    pub(super) load_max: f64,
+}
+
+impl LinkNeed {
+    /// No more than either.
+    pub(super) fn least(self, other: LinkNeed) -> LinkNeed {
+        LinkNeed {
+            is_used: self.is_used && other.is_used,
+            traffic: self.traffic.zip(other.traffic, f64::min),
+            spare_gbit_s: self.spare_gbit_s.min(other.spare_gbit_s),
+            load_max: self.load_max.max(other.load_max),
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Need {
     pub(super) choice: Choice,
+    /// Of its storage, and of its servers unless it shares them.
     pub(super) cost: u64,
-    pub(super) link_use: Links,
-    /// What it takes of each link until the first copy is done.
-    pub(super) first_copy_use: Links,
-    /// The highest load of the remote link at which its RPO holds.
-    pub(super) load_max: f64,
+    /// What it needs of a cluster that it shares, and the least cost of that in other sites.
+    pub(super) tenancy: Option<(Usage, f64)>,
+    pub(super) links: [LinkNeed; SITES_MAX],
     /// By queue: the restore, and the time by which it must be done.
     pub(super) restores: [Option<(Restore, SimDuration)>; Queue::ALL.len()],
+}
+
+/// What a choice is judged by.
+pub(super) struct Standard<'a> {
+    pub(super) targets: &'a Targets,
+    pub(super) known: Known<'a>,
+    /// Whether manual work takes twice its median, which few runs exceed.
+    pub(super) is_cautious: bool,
 }
 
 impl Need {
     /// `None` if the choice misses a target however much bandwidth it gets.
     pub(super) fn of(
         deployment: &Deployment<'_>,
-        cost: u64,
-        targets: &Targets,
-        known: &Known<'_>,
+        costs: &Costs,
+        Standard { targets, known, is_cautious }: &Standard<'_>,
     ) -> Option<Need> {
         known.is_usable(targets.get(Target::WRITE_LATENCY)).then_some(())?;
-        let choice = deployment.choice;
-        let mut need = Need {
-            choice,
-            cost,
-            link_use: deployment.link_use(),
-            first_copy_use: deployment.first_copy_use(targets.get(Target::FIRST_COPY)),
-            load_max: 1.0,
-            restores: [None; _],
-        };
-        for disaster in Disaster::for_design(&deployment.shape(), targets) {
+        let Deployment { estate, choice, .. } = *deployment;
+        let mut routes = Vec::new();
+        for disaster in deployment.disasters(targets) {
+            let route = deployment.route(disaster)?;
             let allowance = |measure| {
-                known.allowance(
-                    &choice,
-                    disaster,
-                    measure,
-                    targets.limit(measure, disaster.class()),
-                )
+                let limit = route.limit(estate, measure, targets.limit(measure, disaster.class()));
+                known.allowance(&choice, disaster, measure, limit)
             };
-            let (route, rto, rpo) =
-                (deployment.route(disaster)?, allowance(Measure::Rto)?, allowance(Measure::Rpo)?);
-            (route.fixed <= rto).then_some(())?;
-            need.load_max = need.load_max.min(route.source.load_max(rpo)?);
-            if let Some(restore) = route.restore {
-                need.restores[restore.queue as usize] =
-                    Some((restore, rto.saturating_sub(route.fixed)));
-            }
+            let fixed = if *is_cautious { route.fixed + route.manual } else { route.fixed };
+            let (rto, rpo) = (allowance(Measure::Rto)?, allowance(Measure::Rpo)?);
+            (fixed <= rto && route.other_loss() <= rpo).then_some(())?;
+            routes.push((route, rto.saturating_sub(fixed), rpo.saturating_sub(route.other_loss())));
+        }
+
+        let mut need = Need::without_targets(deployment, costs);
+        for (route, transfer_max, age_max) in routes {
+            need.limit_age(deployment, &route, age_max)?;
+            need.limit_transfer(deployment, &route, transfer_max)?;
         }
         Some(need)
+    }
+
+    fn without_targets(deployment: &Deployment<'_>, costs: &Costs) -> Need {
+        let Deployment { estate, application, setup, choice } = *deployment;
+        let mut links = std::array::from_fn(|site| LinkNeed {
+            is_used: deployment.uses_link(site),
+            traffic: deployment.traffic(site),
+            spare_gbit_s: 0.0,
+            load_max: f64::INFINITY,
+        });
+        if let Some(partner) = setup.partner.filter(|_| choice.is_stretched) {
+            let link: &mut LinkNeed = &mut links[partner];
+            // Synchronous writes cannot fall behind.
+            link.load_max = 1.0;
+            if application.systems.has(System::Kudu) {
+                link.spare_gbit_s =
+                    KUDU_GBIT_S * estate.options.link_efficiency - link.traffic.mean;
+            }
+        }
+
+        let usage = Usage::of(deployment, costs);
+        let (servers, tenancy) = match deployment.cluster().tenants.len() {
+            1 => (cost::cluster_cost(estate, [usage].into_iter()), None),
+            _ => (0, Some((usage, usage.least_remote_cost(estate)))),
+        };
+        let cost = servers + cost::storage_cost(deployment);
+        Need { choice, cost, tenancy, links, restores: [None; _] }
+    }
+
+    fn limit_age(
+        &mut self,
+        deployment: &Deployment<'_>,
+        route: &Route,
+        age_max: SimDuration,
+    ) -> Option<()> {
+        let shortest = deployment.intervals(route.source).last()?;
+        let load_max = route.source.load_max(deployment.estate, shortest, age_max)?;
+        if let Some(site) = deployment.link_of(route.source) {
+            self.links[site].load_max = self.links[site].load_max.min(load_max);
+        }
+        Some(())
+    }
+
+    fn limit_transfer(
+        &mut self,
+        deployment: &Deployment<'_>,
+        route: &Route,
+        time_max: SimDuration,
+    ) -> Option<()> {
+        match route.transfer {
+            None => {}
+            Some(Transfer::Restore(restore)) => {
+                self.restores[restore.queue as usize] = Some((restore, time_max));
+            }
+            Some(Transfer::CopyBack) => {
+                (deployment.copy_back(None) <= time_max).then_some(())?;
+                // The other applications keep running, so the files get only the link's spare rate.
+                if let Some(partner) = deployment.setup.partner.filter(|_| self.choice.is_stretched)
+                {
+                    let gbit_s = 8_000.0 * deployment.deleted_tb() / seconds(time_max).max(1e-9);
+                    self.links[partner].spare_gbit_s = self.links[partner].spare_gbit_s.max(gbit_s);
+                }
+            }
+        }
+        Some(())
     }
 
     /// Whether it could replace `other` in any plan, at no more cost.
     fn dominates(&self, other: &Need) -> bool {
         let is_easier = |(own, other): (&Option<(Restore, SimDuration)>, &Option<(Restore, _)>)| {
             own.is_none_or(|(own, deadline)| {
-                other.is_some_and(|it| own.crosses_link <= it.0.crosses_link && it.1 <= deadline)
+                other.is_some_and(|(theirs, their_deadline)| {
+                    own.crossed().all(|site| theirs.crossed().any(|it| it == site))
+                        && own.stretched.is_none_or(|it| Some(it) == theirs.stretched)
+                        && their_deadline <= deadline
+                })
             })
         };
-        let takes_no_more = |own: Links, other: Links| own[0] <= other[0] && own[1] <= other[1];
+        // Tenants must agree on stretching, so neither kind can replace the other.
+        let needs_no_more = |((own, _), (other, _)): ((Usage, f64), (Usage, f64))| {
+            own.is_stretched == other.is_stretched && own.least(other) == own
+        };
         self.cost <= other.cost
-            && other.load_max <= self.load_max
-            && takes_no_more(self.link_use, other.link_use)
-            && takes_no_more(self.first_copy_use, other.first_copy_use)
             && self.restores.iter().zip(&other.restores).all(is_easier)
+            && self.links.iter().zip(&other.links).all(|(own, other)| own.least(*other) == *own)
+            && self.tenancy.zip(other.tenancy).is_none_or(needs_no_more)
     }
 }
 
-/// The needs that no other dominates, cheapest first. Of two equal ones, the earlier stays.
+/// The needs that no other dominates. Of two equal ones, the earlier stays. So does today's
+/// protection, which is not to be changed without a reason.
 pub(super) fn undominated(all: impl Iterator<Item = Need>) -> Vec<Need> {
-    let mut kept: Vec<Need> = Vec::new();
+    let mut left: Vec<Need> = Vec::new();
     for need in all {
-        if !kept.iter().any(|other| other.dominates(&need)) {
-            kept.retain(|other| !need.dominates(other));
-            kept.push(need);
+        if need.choice.is_kept || !left.iter().any(|other| other.dominates(&need)) {
+            left.retain(|other| other.choice.is_kept || !need.dominates(other));
+            left.push(need);
         }
     }
-    kept.sort_by_key(|need| need.cost);
-    kept
+    left
 }

@@ -1,84 +1,123 @@
 //! Picks one choice for each application so that all fit the links and the restore queues.
 //!
 //! This is a knapsack problem, solved by branch and bound. An application that has no choice yet
-//! takes the least of every resource, so a partial plan that does not fit has no completion.
+//! takes the least of every resource, so a partial plan that does not fit has no completion, and
+//! none of its completions costs less.
 
 use std::cmp::Reverse;
+use std::rc::Rc;
 
+use hadr_campaign::internal::{transfer_time, whole};
 use hadr_core::engine::time::SimDuration;
 
-use super::needs::Need;
+use super::needs::{LinkNeed, Need};
 use crate::arithmetic::Queue;
-use crate::choice::{Choice, Links, REMOTE};
-use crate::estate::Estate;
+use crate::choice::Choice;
+use crate::cost::{Usage, cluster_cost, least_cluster_cost};
+use crate::estate::{Estate, SITES_MAX};
+use crate::links::annual_shipping_cost;
+use crate::traffic::{Links, Traffic};
 
-/// By queue, the applications in the order of their restores.
-pub(super) type Orders = [Vec<usize>; Queue::ALL.len()];
+/// What all packings of one setup have in common.
+pub(super) struct Problem<'a> {
+    pub(super) estate: &'a Estate,
+    /// By application.
+    pub(super) needs: Vec<Rc<[Need]>>,
+    /// By queue, the applications in the order of their restores.
+    pub(super) orders: &'a [Vec<usize>; Queue::ALL.len()],
+    /// The sites whose link some need uses.
+    pub(super) linked: Vec<usize>,
+    pub(super) first_copy_max: Option<SimDuration>,
+}
 
 /// A need at given bandwidths.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 struct Item {
     choice: Choice,
     cost: u64,
-    link_use: Links,
-    first_copy_use: Links,
-    load_max: f64,
+    tenancy: Option<(Usage, f64)>,
+    links: [LinkNeed; SITES_MAX],
     /// By queue: the duration and the deadline.
     restores: [(SimDuration, SimDuration); Queue::ALL.len()],
 }
 
 impl Item {
     /// `None` if it does not even fit alone.
-    fn of(need: &Need, estate: &Estate, data_tb: f64, links: Links) -> Option<Item> {
+    fn of(need: &Need, problem: &Problem<'_>, data_tb: f64, delivered: &Links) -> Option<Item> {
         let restores = need.restores.map(|restore| match restore {
-            Some((it, deadline)) => (it.duration(estate, data_tb, links[REMOTE]), deadline),
             None => (SimDuration::ZERO, SimDuration::MAX),
+            Some((restore, deadline)) => {
+                (transfer_time(data_tb, restore.rate(problem.estate, delivered)), deadline)
+            }
         });
-        let Need { choice, cost, link_use, first_copy_use, load_max, .. } = *need;
-        let item = Item { choice, cost, link_use, first_copy_use, load_max, restores };
-        let is_in_time = restores.iter().all(|(duration, deadline)| duration <= deadline);
-        (is_in_time && links_suffice(&[item], links)).then_some(item)
+        restores.iter().all(|(duration, deadline)| duration <= deadline).then_some(())?;
+        let Need { choice, cost, tenancy, links, .. } = *need;
+        let item = Item { choice, cost, tenancy, links, restores };
+        problem.shipping_cost(&[item], delivered).map(|_| item)
     }
 
     /// The best of both in every respect.
     fn envelope(self, other: Item) -> Item {
         let both = |queue: usize| {
-            let [own, other] = [self, other].map(|item| item.restores[queue]);
+            let (own, other) = (self.restores[queue], other.restores[queue]);
             (own.0.min(other.0), own.1.max(other.1))
         };
-        let least = |own: Links, other: Links| [0, 1].map(|link| own[link].min(other[link]));
+        let tenancies = self.tenancy.zip(other.tenancy);
         Item {
             choice: self.choice,
             cost: self.cost.min(other.cost),
-            link_use: least(self.link_use, other.link_use),
-            first_copy_use: least(self.first_copy_use, other.first_copy_use),
-            load_max: self.load_max.max(other.load_max),
+            tenancy: tenancies.map(|(own, other)| (own.0.least(other.0), own.1.min(other.1))),
+            links: std::array::from_fn(|site| self.links[site].least(other.links[site])),
             restores: std::array::from_fn(both),
         }
     }
+
+    /// With a rough share of the servers that it has in common with other tenants.
+    fn rough_cost(&self) -> u64 {
+        self.cost + self.tenancy.map_or(0, |(_, remote_cost)| whole(remote_cost))
+    }
+
+    /// The time that a recovery from ransomware has to spare, if no other restore is ahead of it.
+    fn logical_slack(&self) -> SimDuration {
+        let queues = [Queue::Logical, Queue::LogicalRemote].map(|it| self.restores[it as usize]);
+        let used = queues.into_iter().filter(|(duration, _)| !duration.is_zero());
+        used.map(|(duration, deadline)| deadline.saturating_sub(duration)).min().unwrap_or_default()
+    }
 }
 
-/// The share of a link that is in use.
-pub(crate) fn load(uses: impl Iterator<Item = Links>, links: Links, link: usize) -> f64 {
-    uses.map(|used| used[link]).sum::<f64>() / links[link]
-}
+impl Problem<'_> {
+    /// The cost of shipping first copies, or `None` if the links do not suffice even so.
+    fn shipping_cost(&self, items: &[Item], delivered: &Links) -> Option<u64> {
+        let mut cost = 0;
+        for &site in &self.linked {
+            let (needs, delivered) = (items.iter().map(|item| &item.links[site]), delivered[site]);
+            let traffic = Traffic::sum(needs.clone().map(|need| need.traffic));
+            let load = traffic.load(delivered);
+            let is_content = |need: &LinkNeed| {
+                load <= need.load_max && traffic.mean + need.spare_gbit_s <= delivered
+            };
+            (traffic.can_catch_up(delivered) && needs.into_iter().all(is_content)).then_some(())?;
 
-fn links_suffice(items: &[Item], links: Links) -> bool {
-    let loads = [0, 1].map(|link| load(items.iter().map(|item| item.link_use), links, link));
-    let first_copy_load = |link| load(items.iter().map(|item| item.first_copy_use), links, link);
-    (0..links.len()).all(|link| loads[link] <= 1.0 && first_copy_load(link) <= 1.0)
-        && items.iter().all(|item| loads[REMOTE] <= item.load_max)
+            let first_copy = traffic.first_copy(self.estate, delivered, self.first_copy_max);
+            self.first_copy_max.is_none_or(|limit| first_copy.duration <= limit).then_some(())?;
+            cost += annual_shipping_cost(self.estate, first_copy.shipped_tb);
+        }
+        Some(cost)
+    }
 }
 
 pub(super) struct Packing<'a> {
-    /// By application, cheapest first.
+    problem: &'a Problem<'a>,
+    delivered: Links,
+    /// By application, in the order of preference.
     items: Vec<Vec<Item>>,
-    /// By application, its choice or the envelope of all.
+    /// By application, its choice or the envelope of those that remain.
     current: Vec<Item>,
-    /// The applications that have a choice, those with the most at stake first.
-    open: Vec<usize>,
-    orders: &'a Orders,
-    links: Links,
+    /// By cluster, whether it is stretched, once a tenant's choice has decided that.
+    stretching: Vec<Option<bool>>,
+    /// The applications, those with the most at stake first.
+    order: Vec<usize>,
+    least_cost: u64,
 }
 
 /// The state of a search for choices that cost less than `bound`.
@@ -91,29 +130,40 @@ pub(super) struct Progress {
 
 impl<'a> Packing<'a> {
     /// `None` if some application has no choice that fits.
-    pub(super) fn new(
-        estate: &Estate,
-        needs: &[impl AsRef<[Need]>],
-        orders: &'a Orders,
-        links: Links,
-    ) -> Option<Packing<'a>> {
+    pub(super) fn new(problem: &'a Problem<'a>, line_rates: Links) -> Option<Packing<'a>> {
+        let (estate, delivered) = (problem.estate, problem.estate.delivered(line_rates));
         let (mut items, mut current) = (Vec::new(), Vec::new());
-        for (application, own) in estate.applications.iter().zip(needs) {
-            let item = |need| Item::of(need, estate, application.data_tb, links);
-            let own = Vec::from_iter(own.as_ref().iter().filter_map(item));
+        for (application, own) in estate.applications.iter().zip(&problem.needs) {
+            let item = |need| Item::of(need, problem, application.data_tb, &delivered);
+            let mut own = Vec::from_iter(own.iter().filter_map(item));
+            // Of equal costs, today's protection wins, and then the fastest restore.
+            own.sort_by_cached_key(|item| {
+                let Item { choice, .. } = item;
+                let is_stretched = choice.is_stretched && item.tenancy.is_some();
+                (is_stretched, item.rough_cost(), !choice.is_kept, Reverse(item.logical_slack()))
+            });
             current.push(own.iter().copied().reduce(Item::envelope)?);
             items.push(own);
         }
-        let mut open = Vec::from_iter((0..items.len()).filter(|at| 1 < items[*at].len()));
-        open.sort_by_key(|at| Reverse(items[*at][1].cost - items[*at][0].cost));
-        Some(Packing { items, current, open, orders, links }).filter(Packing::fits)
+
+        let mut order = Vec::from_iter(0..items.len());
+        order.sort_by_cached_key(|at| {
+            let first = items[*at][0].rough_cost();
+            Reverse(items[*at].get(1).map_or(u64::MAX, |next| next.rough_cost().abs_diff(first)))
+        });
+        let stretching = vec![None; estate.clusters.len()];
+        let packing =
+            Packing { problem, delivered, items, current, stretching, order, least_cost: 0 };
+        Some(Packing { least_cost: packing.cost()?, ..packing })
     }
 
-    pub(super) fn least_cost(&self) -> u64 {
-        self.current.iter().map(|item| item.cost).sum()
+    pub(super) const fn least_cost(&self) -> u64 {
+        self.least_cost
     }
 
-    fn fits(&self) -> bool {
+    /// The least cost of any completion of the current plan, or `None` if it does not fit.
+    fn cost(&self) -> Option<u64> {
+        let Problem { estate, orders, .. } = self.problem;
         let is_in_time = |(queue, order): (usize, &Vec<usize>)| {
             let mut done = SimDuration::ZERO;
             order.iter().all(|at| {
@@ -122,35 +172,90 @@ impl<'a> Packing<'a> {
                 done <= deadline
             })
         };
-        links_suffice(&self.current, self.links) && self.orders.iter().enumerate().all(is_in_time)
+        orders.iter().enumerate().all(is_in_time).then_some(())?;
+        let shipping = self.problem.shipping_cost(&self.current, &self.delivered)?;
+
+        let shared = estate.clusters.iter().filter(|cluster| 1 < cluster.tenants.len());
+        let servers = shared.map(|cluster| {
+            let tenancies = cluster.tenants.iter().filter_map(|at| self.current[*at].tenancy);
+            let usages = tenancies.clone().map(|(usage, _)| usage);
+            let remote_cost = tenancies.map(|(_, remote_cost)| remote_cost).sum();
+            // The first ignores tenants that may still choose between pools, and the second the
+            // masters and whole servers. With every choice made, the first is exact.
+            cluster_cost(estate, usages.clone()).max(least_cluster_cost(
+                estate,
+                usages,
+                remote_cost,
+            ))
+        });
+        Some(shipping + servers.sum::<u64>() + self.current.iter().map(|it| it.cost).sum::<u64>())
     }
 
     pub(super) fn solve(&mut self, progress: &mut Progress) {
-        if self.least_cost() < progress.bound {
-            self.branch(0, self.least_cost(), progress);
+        if self.least_cost < progress.bound {
+            self.branch(0, (self.least_cost, 0), progress);
         }
     }
 
-    fn branch(&mut self, depth: usize, cost: u64, progress: &mut Progress) {
-        let Some(&at) = self.open.get(depth) else {
+    /// Whether the applications at `depth` and before it could swap their choices.
+    fn follows_twin(&self, depth: usize) -> bool {
+        let Some([one, two]) = depth.checked_sub(1).map(|it| [self.order[it], self.order[depth]])
+        else {
+            return false;
+        };
+        let applications = &self.problem.estate.applications;
+        let is_alone = self.items[one][0].tenancy.is_none();
+        (is_alone || applications[one].cluster == applications[two].cluster)
+            && self.items[one] == self.items[two]
+    }
+
+    /// `last` is the index of the item that the previous application has chosen.
+    fn branch(&mut self, depth: usize, (cost, last): (u64, usize), progress: &mut Progress) {
+        let Some(&at) = self.order.get(depth) else {
             progress.best = Some(self.current.iter().map(|item| item.choice).collect());
             progress.bound = if progress.wants_any { 0 } else { cost };
             return;
         };
 
-        let envelope = self.current[at];
-        for index in 0..self.items[at].len() {
+        let cluster = self.problem.estate.applications[at].cluster;
+        let (envelope, decided) = (self.current[at], self.stretching[cluster]);
+        let first = if self.follows_twin(depth) { last } else { 0 };
+        for index in first..self.items[at].len() {
             let item = self.items[at][index];
-            let cost = cost - envelope.cost + item.cost;
-            if progress.bound <= cost || progress.nodes_left == 0 {
+            let is_stretched = item.choice.is_stretched;
+            if decided.is_some_and(|decided| decided != is_stretched)
+                || progress.bound <= cost - envelope.cost + item.cost
+            {
+                continue;
+            } else if progress.nodes_left == 0 {
                 break;
             }
             progress.nodes_left -= 1;
+
+            let decides = decided.is_none() && item.tenancy.is_some();
+            let agree = !decides || self.set_stretching(cluster, Some(is_stretched));
             self.current[at] = item;
-            if self.fits() {
-                self.branch(depth + 1, cost, progress);
+            if let Some(cost) =
+                agree.then(|| self.cost()).flatten().filter(|it| *it < progress.bound)
+            {
+                self.branch(depth + 1, (cost, index), progress);
+            }
+            if decides {
+                self.set_stretching(cluster, None);
             }
         }
         self.current[at] = envelope;
+    }
+
+    /// Limits the tenants of a cluster to the choices that agree with `is_stretched`. Returns
+    /// whether each has one.
+    fn set_stretching(&mut self, cluster: usize, is_stretched: Option<bool>) -> bool {
+        self.stretching[cluster] = is_stretched;
+        self.problem.estate.clusters[cluster].tenants.iter().all(|at| {
+            let agrees =
+                |item: &&Item| is_stretched.is_none_or(|it| it == item.choice.is_stretched);
+            let envelope = self.items[*at].iter().filter(agrees).copied().reduce(Item::envelope);
+            envelope.map(|envelope| self.current[*at] = envelope).is_some()
+        })
     }
 }

@@ -1,21 +1,22 @@
-//! Checks the search against an enumeration, on generated estates with made-up server prices.
+//! Checks the search on generated estates, against an enumeration and against rules of arithmetic.
 
-use hadr_campaign::internal::whole;
+use hadr_campaign::internal::seconds;
 use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::assumptions::price_list::PriceList;
 use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::*;
 use crate::Disaster;
-use crate::arithmetic::first_copy_time;
+use crate::arithmetic::{Transfer, Variant};
 use crate::conflicts::relax;
 use crate::constraints::{Constraint, Miss};
-use crate::cost::Fleet;
-use crate::estate::{Application, Configuration, EstateFile, ExistingLink, Measure, Target};
+use crate::cost::{Bill, Counts, Overhead, total};
+use crate::design::{Shape, System};
+use crate::estate::{EstateFile, ExistingLink, Measure, NamedFiles, SiteKind};
 use crate::exhaustive::all_candidates;
 use crate::finalist::Finalist;
+use crate::today;
 
 const TIMEOUTS: [Timeouts; 2] = [Timeouts::Default, Timeouts::Tuned];
 
@@ -41,36 +42,54 @@ fn sites() -> impl Strategy<Value = Vec<u32>> {
     select(vec![vec![600], vec![30], vec![30, 600], vec![200, 1_500]])
 }
 
+fn read(text: &str) -> Estate {
+    EstateFile::read("e.toml", text).unwrap().complete(NamedFiles::default()).unwrap()
+}
+
+/// Its applications may name the cluster `shared`.
 fn estate(sites: &[u32], applications: &[(usize, String)]) -> Estate {
-    let mut text = "[[site]]\nname = \"main\"\n".to_owned();
+    let mut text =
+        "cluster = [{ name = 'shared', uses = ['kafka', 'hbase', 'hive'] }]\n".to_owned();
+    text.push_str("[[site]]\nname = \"main\"\n");
     text.extend(
         sites.iter().map(|km| format!("[[site]]\nname = \"s{km}\"\ndistance = \"{km}km\"\n")),
     );
     text.extend(
         applications.iter().map(|(at, it)| format!("[[application]]\nname = \"a{at}\"\n{it}")),
     );
-    EstateFile::read("e.toml", &text)
-        .unwrap()
-        .complete(PriceList::default(), Configuration::default())
+    read(&text)
+}
+
+/// An application that may be a tenant, and may have copies in the site 600 km away.
+fn existing_application() -> impl Strategy<Value = String> {
+    let today = select(
+        &[
+            "",
+            "today.backup = { site = 'main', interval = '24h', retention = '14d' }\n",
+            "today.backup = { site = 's600', interval = '1d', retention = '9d', immutable = true }\n",
+            "today.standby = { site = 's600', interval = '6h' }\n",
+        ][..],
+    );
+    (application(), any::<bool>(), today).prop_map(|(own, is_tenant, today)| {
+        let has_files = own.contains("hdfs") || own.contains("hive");
+        let today =
+            if has_files { today.to_owned() } else { today.replace(", interval = '6h'", "") };
+        [&*own, if is_tenant { "cluster = 'shared'\n" } else { "" }, &today].concat()
+    })
 }
 
 fn numbered(applications: Vec<String>) -> Vec<(usize, String)> {
     applications.into_iter().enumerate().collect()
 }
 
+/// With made-up numbers of masters.
 fn costs(estate: &Estate) -> Costs {
-    let fleet = |application: &Application, choice: &Choice, _| {
-        let remote = match choice.standby_kind() {
-            None => 0.0,
-            Some(_) if choice.is_replicated() => 0.5 + choice.standby_capacity(application) / 2.0,
-            Some(_) => 0.15,
-        };
-        let mut fleet = Fleet::default();
-        let copies = 1.0 + f64::from(u8::from(choice.is_stretched)) + remote;
-        fleet.cost.servers = whole(copies * (20_000.0 + 150.0 * application.data_tb));
-        Ok(fleet)
+    let overhead = |_: &str, Variant { shape, .. }| {
+        let masters = |count: u8| Counts { masters: count.into(), workers: 0.0 };
+        let home = masters(3 + u8::from(shape.has_witness()));
+        Ok(Overhead { home, remote: masters(if shape.standby.is_some() { 3 } else { 0 }) })
     };
-    Costs::with(estate, fleet).unwrap()
+    Costs::with(estate, overhead).unwrap()
 }
 
 fn cheapest(estate: &Estate, constraints: &Constraints) -> Option<Candidate> {
@@ -86,34 +105,43 @@ fn least_cost(estate: &Estate) -> u64 {
     cheapest(estate, &Constraints::default()).map_or(u64::MAX, |candidate| candidate.annual_cost)
 }
 
+fn least_added_cost(estate: &Estate) -> u64 {
+    let plan = cheapest(estate, &Constraints::default());
+    plan.map_or(u64::MAX, |plan| Bill::of(estate, &costs(estate), &plan, &estate.targets()).added())
+}
+
 /// Judges a candidate by the figures that would be reported, without the search's data structures.
 fn is_within_targets(estate: &Estate, candidate: &Candidate) -> bool {
     let (targets, constraints) = (estate.targets(), Constraints::default());
-    let survives =
-        candidate.choices.iter().zip(&estate.applications).all(|(choice, application)| {
-            let deployment =
-                Deployment { estate, application, setup: &candidate.setup, choice: *choice };
-            let (shape, own) = (deployment.shape(), &application.targets);
-            constraints.about(shape, Evidence::All).is_usable(own.get(Target::WRITE_LATENCY))
-                && Disaster::for_design(&shape, own).into_iter().all(|disaster| {
-                    let limit = own.limit(Measure::Rto, disaster.class());
-                    deployment.route(disaster).is_some_and(|route| route.fixed <= limit)
-                })
-        });
+    let survives = Deployment::all(estate, &candidate.setup, &candidate.choices).iter().all(|it| {
+        let own = &it.application.targets;
+        constraints.about(it.variant(), Evidence::All).is_usable(own.get(Target::WRITE_LATENCY))
+            && it.disasters(own).all(|disaster| {
+                let limit = own.limit(Measure::Rto, disaster.class());
+                it.route(disaster).is_some_and(|route| route.fixed <= limit)
+            })
+    });
     if !survives {
         return false;
     }
 
-    let parts = Finalist::new(estate, candidate, &targets, &constraints).parts;
-    let deployments = Vec::from_iter(parts.iter().map(|part| part.deployment));
-    let first_copy_max = estate.first_copy().unwrap_or(SimDuration::MAX);
-    (0..2).all(|link| first_copy_time(&deployments, link, candidate.links[link]) <= first_copy_max)
-        && parts.iter().all(|part| {
-            part.computed.iter().all(|it| {
-                let limit = |measure| part.targets.limit(measure, it.disaster.class());
-                it.rto <= limit(Measure::Rto) && it.rpo <= limit(Measure::Rpo)
-            })
-        })
+    let finalist = Finalist::new(estate, candidate, &targets, &constraints);
+    let (network, limit) = (&finalist.network, estate.first_copy());
+    let is_filled_in_time = |site: usize| {
+        let first_copy = network.traffic[site].first_copy(estate, network.delivered[site], limit);
+        limit.is_none_or(|limit| first_copy.duration <= limit)
+    };
+    (1..estate.sites.len()).all(is_filled_in_time)
+        && finalist.parts.iter().all(|part| today::computed_shortfall(&finalist, part).is_none())
+}
+
+/// The estate with the nearest targets that have a plan.
+fn feasible(mut estate: Estate) -> Estate {
+    let (costs, constraints) = (costs(&estate), Constraints::default());
+    let search = Search::new(&estate, &costs, &constraints, Evidence::All, TIMEOUTS);
+    let relaxed = relax(&search, &estate.targets()).targets.unwrap();
+    estate.applications.iter_mut().zip(relaxed).for_each(|(it, own)| it.targets = own);
+    estate
 }
 
 fn config(cases: u32) -> ProptestConfig {
@@ -131,11 +159,17 @@ proptest! {
     #![proptest_config(config(12))]
 
     #[test]
-    fn agrees_with_enumeration(applications in prop::collection::vec(application(), 2)) {
-        let mut estate = estate(&[600], &numbered(applications));
+    fn agrees_with_enumeration(
+        all in prop::collection::vec(existing_application(), 2),
+        synchronous_km in select(vec![100, 600]),
+    ) {
+        let mut estate = estate(&[600], &numbered(all));
+        estate.options.synchronous_km = synchronous_km;
         // This keeps the enumeration small, and makes the applications compete for bandwidth.
         estate.prices.data.restore_gbit_s = Some(10.0);
-        estate.sites[1].link = Some(ExistingLink { gbit_s: 6.0, is_upgradable: false });
+        estate.sites[1].link =
+            Some(ExistingLink { gbit_s: 12.0, is_upgradable: false, is_assumed: false });
+        let estate = feasible(estate);
         let all = all_candidates(&estate, &costs(&estate));
         let first = all.iter().find(|candidate| is_within_targets(&estate, candidate));
         prop_assert_eq!(least_cost(&estate), first.map_or(u64::MAX, |it| it.annual_cost));
@@ -143,19 +177,99 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(config(150))]
+    #![proptest_config(config(60))]
 
     #[test]
     fn plans_are_within_their_targets(
         sites in sites(),
         all in prop::collection::vec(application(), 1..6),
     ) {
+        let estate = feasible(estate(&sites, &numbered(all)));
+        let plan = cheapest(&estate, &Constraints::default()).unwrap();
+        prop_assert!(is_within_targets(&estate, &plan));
+    }
+
+    #[test]
+    fn no_transfer_beats_its_slowest_link(
+        sites in sites(),
+        all in prop::collection::vec(application(), 1..4),
+        synchronous_km in select(vec![100, 2_000]),
+    ) {
         let mut estate = estate(&sites, &numbered(all));
-        let (costs, constraints) = (costs(&estate), Constraints::default());
-        let search = Search::new(&estate, &costs, &constraints, Evidence::All, TIMEOUTS);
-        let relaxed = relax(&search, &estate.targets()).targets.unwrap();
-        estate.applications.iter_mut().zip(relaxed).for_each(|(it, own)| it.targets = own);
-        prop_assert!(is_within_targets(&estate, &cheapest(&estate, &constraints).unwrap()));
+        estate.options.synchronous_km = synchronous_km;
+        let estate = feasible(estate);
+        let plan = cheapest(&estate, &Constraints::default()).unwrap();
+        for part in Finalist::new(&estate, &plan, &estate.targets(), &Constraints::default()).parts {
+            let Deployment { application, choice, .. } = part.deployment;
+            let over = |site: usize| application.data_tb * 8_000.0 / (0.94 * plan.links[site]);
+            let partner = plan.setup.partner.filter(|_| choice.is_stretched);
+            for computed in part.computed {
+                let mut least_s = 0.0;
+                match computed.route.unwrap().transfer {
+                    Some(Transfer::Restore(restore)) => {
+                        if restore.from != restore.onto {
+                            least_s = over(restore.from);
+                        }
+                        let copies = if application.systems.has(System::Kafka) { 2.0 } else { 1.0 };
+                        let within = partner.filter(|_| computed.disaster == Disaster::Ransomware);
+                        least_s = within.map_or(0.0, |site| copies * over(site)).max(least_s);
+                    }
+                    Some(Transfer::CopyBack) => least_s = partner.map_or(0.0, over),
+                    None => {}
+                }
+                prop_assert!(least_s <= seconds(computed.rto), "{computed:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn tenants_with_equal_targets_cost_no_more_than_one_application(
+        sites in sites(),
+        own in application(),
+        shares in prop::collection::vec(1..10_u32, 2..5),
+    ) {
+        let tenant = own + "cluster = 'shared'\n";
+        let whole = feasible(estate(&sites, &numbered(vec![tenant.clone()])));
+        let mut split = estate(&sites, &numbered(vec![tenant; shares.len()]));
+        for (tenant, share) in split.applications.iter_mut().zip(&shares) {
+            let share = f64::from(*share) / f64::from(shares.iter().sum::<u32>());
+            tenant.targets = whole.applications[0].targets;
+            tenant.data_tb *= share;
+            tenant.daily_change_tb *= share;
+        }
+        prop_assert!(least_cost(&split) <= least_cost(&whole));
+    }
+
+    #[test]
+    fn what_is_owned_never_raises_the_added_cost(
+        all in prop::collection::vec(existing_application(), 1..4),
+        site in 1..3_usize,
+        gbit_s in select(vec![0.3, 2.0, 7.0, 100.0]),
+    ) {
+        let estate = feasible(estate(&[30, 600], &numbered(all)));
+        let before = least_added_cost(&estate);
+        let [mut owned, mut linked] = [estate.clone(), estate];
+        owned.sites[site].kind = SiteKind::Owned;
+        prop_assert!(least_added_cost(&owned) <= before);
+
+        let gbit_s = gbit_s + linked.sites[site].link.map_or(0.0, |link| link.gbit_s);
+        linked.sites[site].link = Some(ExistingLink { gbit_s, is_upgradable: true, is_assumed: false });
+        prop_assert!(least_added_cost(&linked) <= before);
+    }
+
+    #[test]
+    fn bill_adds_up_and_keeps_what_exists(all in prop::collection::vec(existing_application(), 1..5)) {
+        let estate = feasible(estate(&[30, 600], &numbered(all)));
+        let (plan, costs) = (cheapest(&estate, &Constraints::default()).unwrap(), costs(&estate));
+        let bill = Bill::of(&estate, &costs, &plan, &estate.targets());
+        prop_assert!(is_within_targets(&estate, &plan));
+        prop_assert_eq!(total(&bill.cost()), plan.annual_cost);
+
+        let existing = today::candidate(&estate, &costs);
+        prop_assert_eq!(bill.added(), plan.annual_cost - existing.annual_cost);
+        if is_within_targets(&estate, &existing) {
+            prop_assert!(bill.added() == 0 && plan.choices.iter().all(|choice| choice.is_kept));
+        }
     }
 
     #[test]
@@ -203,22 +317,54 @@ proptest! {
 fn first_copy_also_sizes_the_link_to_the_partner() {
     let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\nrto = \"any\"\n\
                 rpo = \"0\"\ntargets.logical = \"any\"\n";
-    let estate = estate(&[200, 1_500], &[(0, lake.to_owned())]);
+    let mut estate = estate(&[200, 1_500], &[(0, lake.to_owned())]);
+    estate.options.synchronous_km = 200;
     let found = cheapest(&estate, &Constraints::default()).unwrap();
-    // 1,000 TB in 30 days and 1 TB a day are 3.18 Gbit/s.
-    assert_eq!(found.links[found.setup.partner_link()], 4.0);
+    // 1,000 TB in 30 days and 1 TB a day are 3.18 Gbit/s, which is 94 % of 3.38 Gbit/s.
+    assert_eq!(found.links[found.setup.partner.unwrap()], 4.0);
+}
+
+#[test]
+fn stretched_kafka_sends_two_copies() {
+    let events = "uses = 'kafka'\ndata = '200TB'\ndaily_change = '35TB'\nrto = '4h'\nrpo = '0'\n\
+                  targets.logical = 'any'\n";
+    let mut estate = estate(&[600], &[(0, events.to_owned())]);
+    estate.options.synchronous_km = 600;
+    estate.sites[1].price_per_gbit_s = Some(1_000.0);
+    // Two copies of a peak of 9.72 Gbit/s need a line rate of 20.7 Gbit/s.
+    assert_eq!(cheapest(&estate, &Constraints::default()).unwrap().links[1], 25.0);
+}
+
+#[test]
+fn link_prices_have_no_cliff_at_the_edge_of_the_region() {
+    let events = "uses = 'kafka'\ndata = '6PB'\ndaily_change = '2PB'\nrto = '4h'\nrpo = '15m'\n\
+                  targets = { region = 'any', logical = 'any' }\n";
+    let [near, far] = [100, 101].map(|km| least_cost(&estate(&[km], &[(0, events.to_owned())])));
+    // Six pairs of fibres at 60,000 each are 1 % longer.
+    assert_eq!(far - near, 3_600);
+}
+
+#[test]
+fn restores_where_it_is_fastest() {
+    let archive = "uses = 'hdfs'\ndata = '2.5PB'\ndaily_change = '2TB'\nrto = '60d'\nrpo = '48h'\n";
+    let mut estate = estate(&[600], &[(0, archive.to_owned())]);
+    // Over this link, both places would be in time.
+    estate.sites[1].link =
+        Some(ExistingLink { gbit_s: 6.0, is_upgradable: false, is_assumed: false });
+    let choice = cheapest(&estate, &Constraints::default()).unwrap().choices[0];
+    assert!(choice.restores_remotely, "{choice:?}");
 }
 
 #[test]
 fn a_near_miss_buys_bandwidth_instead_of_another_design() {
     let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\n\
-                rto = \"any\"\nrpo = \"48h\"\ntargets.logical.rto = \"93d\"\n";
+                rto = \"any\"\nrpo = \"48h\"\ntargets.logical.rto = \"124d\"\n";
     let mut estate = estate(&[600], &[(0, lake.to_owned())]);
     // The restore must be what sets the bandwidth.
     estate.applications[0].targets.set(Target::FIRST_COPY, None);
     let mut constraints = Constraints::default();
     let first = cheapest(&estate, &constraints).unwrap();
-    assert_eq!(first.links[0], 1.0, "1 PB takes 92.6 days at 1 Gbit/s");
+    assert_eq!(first.links[1], 1.0, "1 PB takes 98.5 days at 0.94 Gbit/s, or 79 % of the target");
 
     let finalist = Finalist::new(&estate, &first, &estate.targets(), &constraints);
     let limit = estate.applications[0].targets.limit(Measure::Rto, FailureClass::Logical);
@@ -226,13 +372,14 @@ fn a_near_miss_buys_bandwidth_instead_of_another_design() {
         disaster: Disaster::Ransomware,
         measure: Measure::Rto,
         computed: finalist.parts[0].computed.last().unwrap().rto,
-        least_target: Some(limit + SimDuration::from_secs(60)),
+        least_target: Some(limit.scaled(8, 10) + SimDuration::from_secs(60)),
         backups: None,
     };
     for timeouts in TIMEOUTS {
-        let shape = crate::design::Shape { timeouts, ..finalist.parts[0].deployment.shape() };
-        constraints.add(shape, Constraint::Misses(miss), true);
+        let variant = finalist.parts[0].deployment.variant();
+        let variant = Variant { shape: Shape { timeouts, ..variant.shape }, ..variant };
+        constraints.add(variant, Constraint::Misses(miss), true);
     }
     let second = cheapest(&estate, &constraints).unwrap();
-    assert_eq!((second.links[0], &second.choices), (2.0, &first.choices));
+    assert_eq!((second.links[1], &second.choices), (1.5, &first.choices));
 }

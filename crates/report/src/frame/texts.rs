@@ -53,7 +53,12 @@ mod tests {
     /// Each page that has texts of its own, with the other code that looks them up.
     fn users() -> [(Map<String, Value>, String); 2] {
         let notes = include_str!("notes.html");
-        let sentences = include_str!("../plan/wording.rs").replace('"', "'");
+        let sentences = concat!(
+            include_str!("../plan/wording.rs"),
+            include_str!("../plan/answer.rs"),
+            include_str!("../plan/cautions.rs"),
+        );
+        let sentences = sentences.replace('"', "'");
         [(compare::page::PAGE, ""), (plan::page::PAGE, &sentences)]
             .map(|(page, other)| (page.catalogue(), page.scripts.concat() + notes + other))
     }

@@ -1,5 +1,7 @@
 //! Output of `hadr plan`.
 
+mod answer;
+mod cautions;
 pub mod ci;
 pub(crate) mod page;
 mod runbook;
@@ -8,8 +10,8 @@ pub mod text;
 mod wording;
 
 use hadr_core::model::Registry;
-use hadr_plan::outcome::{Outcome, Plan, Risk, RiskKind, Status};
-use hadr_systems::notes::{Note, NoteKind, Notes};
+use hadr_plan::outcome::{Outcome, Plan, Status};
+use hadr_systems::notes::Notes;
 use serde_json::{Value, json};
 
 use super::compare::page::Language;
@@ -37,14 +39,6 @@ pub struct Report<'a> {
     pub json: Value,
 }
 
-/// Some risks can make a plan unacceptable. The others tell how to operate it.
-fn risk_note(risk: &Risk, plan: &Plan, outcome: &Outcome) -> Note {
-    let is_decisive = risk.kind <= RiskKind::ThinMargin || risk.kind == RiskKind::LeaseAgent;
-    let kind = if is_decisive { NoteKind::Risk } else { NoteKind::Caution };
-    let note = Note::new(kind, wording::PLAIN.unlabelled_risk(risk, plan, outcome));
-    Note { designs: wording::risk_subjects(risk).to_vec(), ..note }
-}
-
 impl<'a> Report<'a> {
     pub fn new(
         outcome: &'a Outcome,
@@ -55,7 +49,7 @@ impl<'a> Report<'a> {
         let shown = outcome.plan.as_ref().or(outcome.closest_plan.as_ref());
         let mut notes = outcome.notes.clone();
         if let Some(plan) = shown {
-            notes.extend(plan.risks.iter().map(|risk| risk_note(risk, plan, outcome)));
+            notes.extend(cautions::of(plan, outcome));
         }
         let mut applications = outcome.plan.iter().flat_map(|plan| &plan.applications);
         let has_targets = outcome.plan.is_none() || applications.any(|it| !it.results.is_empty());

@@ -5,7 +5,9 @@ use std::fmt::Write;
 use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_plan::Disaster;
 use hadr_plan::design::System;
-use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, PhaseKind, Plan};
+use hadr_plan::outcome::{
+    ApplicationPlan, Assumptions, DisasterResult, PhaseKind, Plan, SitePlan, SiteRole,
+};
 use hadr_systems::notes::NoteKind;
 
 use super::wording::{PLAIN, number};
@@ -56,6 +58,7 @@ pub(super) fn runbook(report: &Report<'_>) -> String {
         );
     }
     runbook.isolation();
+    runbook.partner_cut();
     runbook.logical();
     runbook.unaided();
     runbook.failback();
@@ -155,6 +158,17 @@ impl<'a> Runbook<'a> {
                  on that.",
             );
         }
+        for (site, link) in plan.sites.iter().filter_map(|it| Some((&it.name, it.link.as_ref()?))) {
+            let way = if 0.0 < link.shipped_tb { "on disks" } else { "over the link" };
+            if !link.first_copy_s.0.is_zero() {
+                self.paragraph(&format!(
+                    "The first copy goes to {} {way}, and takes {}. Until then, some data has no \
+                     copy there.",
+                    text(site),
+                    time(link.first_copy_s)
+                ));
+            }
+        }
         if self.assumptions.has_kerberos {
             self.paragraph(
                 "Run two KDCs with each Hadoop cluster, list all in `krb5.conf`, and \
@@ -183,11 +197,7 @@ impl<'a> Runbook<'a> {
     }
 
     /// The restores in the first of `disasters` that has a target, in the order of their RTO.
-    fn restores(
-        applications: &[&ApplicationPlan],
-        disasters: &[Disaster],
-        source: impl Fn(&ApplicationPlan) -> usize,
-    ) -> Vec<Step> {
+    fn restores(applications: &[&ApplicationPlan], disasters: &[Disaster]) -> Vec<Step> {
         let mut all = Vec::from_iter(
             applications
                 .iter()
@@ -197,13 +207,19 @@ impl<'a> Runbook<'a> {
             (result.rto.target_s.is_none(), result.rto.target_s, it.data_tb.to_bits(), &it.name)
         });
         Vec::from_iter(all.into_iter().filter_map(|(application, result)| {
-            let site = text(&application.backups.get(source(application))?.site);
+            let restore = result.restore.as_ref()?;
             let phase = result.rto.phases.iter().find(|phase| phase.kind == PhaseKind::Restore)?;
-            let (name, tb) = (text(&application.name), number(application.data_tb));
+            let [name, from, onto] =
+                [&application.name, &restore.from, &restore.onto].map(|it| text(it));
             let action = format!(
-                "Restore {name} ({tb} TB) from the backups at {site}, and start its services"
+                "Restore {name} ({} TB) from the backups at {from} onto the servers at {onto}, and \
+                 start its services",
+                number(application.data_tb)
             );
-            Some((action, format!("{} (computed)", time(phase.s))))
+            Some((
+                action,
+                format!("{} at {} Gbit/s (computed)", time(phase.s), number(restore.gbit_s)),
+            ))
         }))
     }
 
@@ -231,26 +247,67 @@ impl<'a> Runbook<'a> {
         if applications.iter().any(|it| it.systems.has(System::Metastore)) {
             steps.push(("Promote the Metastore database's replica".to_owned(), step()));
         }
-        let has_leases = applications.iter().any(|it| it.standby.is_some())
-            && self.plan.failover.is_some_and(|it| it.has_leases);
+        let has_leases =
+            applications.iter().flat_map(|it| &it.standby).any(|it| it.failover.has_leases);
         let wait = if has_leases {
             "Wait until the old site's lease has ended, then point"
         } else {
             "Point"
         };
         steps.push((format!("{wait} the DNS names and load balancers at the new site"), step()));
-        let restart = "Restart the clients once their cached names have expired: HDFS first, then \
-            those that use it";
-        steps.push((restart.to_owned(), assumed(self.assumptions.restart_clients_s)));
+        let has_hdfs = applications.iter().any(|it| it.systems.has_namenodes());
+        let order = if has_hdfs { ": HDFS first, then those that use it" } else { "" };
+        let restart = format!("Restart the clients once their cached names have expired{order}");
+        steps.push((restart, assumed(self.assumptions.restart_clients_s)));
+        if applications.iter().flat_map(|it| &it.standby).any(|it| it.copy_interval_s.is_some()) {
+            let reverse = "Stop the DistCp jobs into the new site. When the old site is back, give \
+                           the opposite direction a full run";
+            steps.push((reverse.to_owned(), "Not in the RTO".to_owned()));
+        }
+        steps
+    }
+
+    fn fail_over(&mut self, applications: &[&ApplicationPlan], is_automatic: bool) {
+        if applications.is_empty() {
+            return;
+        }
+        self.paragraph(&format!("### Fail over: {}", names(applications)));
+        let detection = (
+            "The monitor finds the site down, and a second monitor confirms it".to_owned(),
+            "90 s; 3 min for a stretched cluster".to_owned(),
+        );
+        let mut steps = if is_automatic { vec![detection] } else { self.decision() };
+        steps.extend(self.switch(applications, is_automatic));
+        for application in applications {
+            if application.standby.as_ref().is_some_and(|standby| standby.is_scaled_up) {
+                let action = format!("Add servers to the standby of {}", text(&application.name));
+                steps.push((action, assumed(application.provision_s)));
+            }
+        }
+        self.steps(steps);
+    }
+
+    /// The steps from the decision until the applications run on their reserved servers.
+    fn cold_start(&self, applications: &[&ApplicationPlan], disasters: &[Disaster]) -> Vec<Step> {
+        let work = assumed(Seconds(self.assumptions.operator_step_s.0.times(3)));
+        let provision = applications.iter().map(|it| it.provision_s).max().unwrap_or_default();
+        let mut steps = vec![
+            ("Order the servers".to_owned(), work.clone()),
+            ("Wait for them".to_owned(), assumed(provision)),
+            ("Install the software".to_owned(), work.clone()),
+        ];
+        steps.extend(Self::restores(applications, disasters));
+        let check = "Check each application as soon as it is restored, and do the following steps \
+                     for it";
+        steps.push((check.to_owned(), work));
+        steps.extend(self.switch(applications, false));
         steps
     }
 
     fn site_loss(&mut self, disasters: &[Disaster], heading: &str) {
         let is_spared = |name: &String| {
-            let site = self.plan.sites.iter().find(|site| site.name == *name);
-            site.is_some_and(|it| {
-                it.link.is_some() && (disasters == [Disaster::SiteLoss] || !it.is_in_home_region)
-            })
+            let site = self.plan.sites[1..].iter().find(|site| site.name == *name);
+            site.is_some_and(|it| disasters == [Disaster::SiteLoss] || !it.is_in_home_region)
         };
         let mut groups: [Vec<&ApplicationPlan>; 5] = Default::default();
         for application in &self.plan.applications {
@@ -264,7 +321,6 @@ impl<'a> Runbook<'a> {
                 .push(application);
         }
         let [stretched, moving, cold, rebuilt, lost] = groups;
-        let remote = |application: &ApplicationPlan| application.backups.len().saturating_sub(1);
 
         self.paragraph(&format!("## {heading}"));
         if !stretched.is_empty() {
@@ -273,46 +329,21 @@ impl<'a> Runbook<'a> {
                 names(&stretched)
             ));
         }
-        if !moving.is_empty() {
-            self.paragraph(&format!("### Fail over: {}", names(&moving)));
-            let is_automatic = self.plan.failover.is_some_and(|failover| failover.is_automatic);
-            let detection = (
-                "The monitor finds the site down, and a second monitor confirms it".to_owned(),
-                "90 s; 3 min for a stretched cluster".to_owned(),
-            );
-            let mut steps = if is_automatic { vec![detection] } else { self.decision() };
-            steps.extend(self.switch(&moving, is_automatic));
-            let small =
-                moving.iter().filter(|it| it.standby.as_ref().is_some_and(|it| it.is_scaled_up));
-            if let small @ [_, ..] = &Vec::from_iter(small.copied())[..] {
-                steps.push((
-                    format!("Add servers to the standbys of {}", names(small)),
-                    assumed(self.assumptions.provision_s),
-                ));
-            }
-            self.steps(steps);
-        }
+        let is_automatic = |application: &&ApplicationPlan| {
+            application.standby.as_ref().is_some_and(|standby| standby.failover.is_automatic)
+        };
+        let (automatic, manual): (Vec<_>, Vec<_>) = moving.into_iter().partition(is_automatic);
+        self.fail_over(&automatic, true);
+        self.fail_over(&manual, false);
         if !cold.is_empty() {
             self.paragraph(&format!("### Restore onto the reserved servers: {}", names(&cold)));
-            let work = assumed(Seconds(self.assumptions.operator_step_s.0.times(3)));
-            let mut steps = self.decision();
-            steps.push(("Order the servers".to_owned(), work.clone()));
-            steps.push(("Wait for them".to_owned(), assumed(self.assumptions.provision_s)));
-            steps.push(("Install the software".to_owned(), work.clone()));
-            steps.extend(Self::restores(&cold, disasters, remote));
-            steps.push((
-                "Check each application as soon as it is restored, and do the following \
-                steps for it"
-                    .to_owned(),
-                work,
-            ));
-            steps.extend(self.switch(&cold, false));
+            let steps = [self.decision(), self.cold_start(&cold, disasters)].concat();
             self.steps(steps);
         }
         if !rebuilt.is_empty() {
             self.paragraph(&format!("### Rebuild and restore: {}", names(&rebuilt)));
             let rebuild = ("Rebuild the site".to_owned(), assumed(self.assumptions.rebuild_site_s));
-            self.steps([vec![rebuild], Self::restores(&rebuilt, disasters, remote)].concat());
+            self.steps([vec![rebuild], Self::restores(&rebuilt, disasters)].concat());
         }
         if !lost.is_empty() {
             self.paragraph(&format!("**No copy survives of {}.**", names(&lost)));
@@ -322,24 +353,69 @@ impl<'a> Runbook<'a> {
 
     fn isolation(&mut self) {
         self.paragraph("## The production site is isolated");
-        self.paragraph(match self.plan.failover {
-            None => {
-                "Repair the network. Stretched clusters continue in their other site, and all \
-                others wait."
-            }
-            Some(failover) if failover.has_leases => {
+        self.paragraph(
+            "Repair the network. Stretched clusters continue in their other site, and \
+             applications without a standby wait.",
+        );
+        let with = |has_leases: bool| {
+            self.those(|it| {
+                it.standby.as_ref().is_some_and(|it| it.failover.has_leases == has_leases)
+            })
+        };
+        let (leased, others) = (with(true), with(false));
+        if self.plan.failover.is_some() {
+            self.paragraph(
                 "Other sites cannot tell this from a site loss, so the same failover applies. \
-                 Cancel it if the site returns before any promotion or redirect. The isolated \
-                 site stops accepting writes when its lease of 30 s ends. Its unreplicated writes \
-                 are missing until the failback."
-            }
-            Some(_) => {
-                "Other sites cannot tell this from a site loss, so the same failover applies. \
-                 **Nothing stops the jobs in the isolated site.** Have them stopped on site, or \
-                 the two sites diverge."
-            }
+                 Cancel it if the site returns before any promotion or redirect. Files that were \
+                 not copied are missing until the failback.",
+            );
+        }
+        if !leased.is_empty() {
+            self.paragraph(&format!(
+                "For {}, the isolated site stops accepting writes when its lease of 30 s ends.",
+                names(&leased)
+            ));
+        }
+        if !others.is_empty() {
+            self.paragraph(&format!(
+                "For {}, **nothing stops the jobs in the isolated site.** As soon as you answer \
+                 the page, call its staff, and have them close every server to the applications. \
+                 Promote nothing until they confirm that, and have shut down any database \
+                 there. If you cancel the failover, open the servers again.",
+                names(&others)
+            ));
+        }
+        self.results(|it| {
+            it.class == FailureClass::Partition && it.disaster != Disaster::PartnerCut
         });
-        self.results(|result| result.disaster == Disaster::Isolation);
+    }
+
+    fn partner_cut(&mut self) {
+        let stretched = self.plan.applications.iter().find_map(|it| it.partner_site.as_deref());
+        let Some(partner) = stretched.map(text) else { return };
+        self.paragraph(&format!("## The link to {partner} is cut"));
+        self.paragraph(
+            "Both halves of a stretched cluster still reach the witness, so no quorum resolves \
+             this, and writes stall until one half stops.",
+        );
+        self.steps(vec![
+            (
+                format!(
+                    "A script in the production site finds that the witness answers, but no server \
+                     at {partner} does, three times in a row"
+                ),
+                "5 s".to_owned(),
+            ),
+            (
+                format!("It powers off the servers at {partner}, through their management network"),
+                "At once".to_owned(),
+            ),
+            (
+                "Repair the link, and only then power them on".to_owned(),
+                "Not in the RTO".to_owned(),
+            ),
+        ]);
+        self.results(|result| result.disaster == Disaster::PartnerCut);
     }
 
     fn logical(&mut self) {
@@ -348,7 +424,7 @@ impl<'a> Runbook<'a> {
             return;
         }
         self.paragraph("## Ransomware");
-        self.paragraph("Do not fail over: the standbys have the same damage.");
+        self.paragraph("Replicas have the same damage, so only a restore helps.");
         let mut steps = vec![
             ("Stop every server in every site".to_owned(), "5 min (assumed)".to_owned()),
             (
@@ -356,7 +432,23 @@ impl<'a> Runbook<'a> {
                 "Not in the RTO; can take days".to_owned(),
             ),
         ];
-        steps.extend(Self::restores(&protected, &[Disaster::Ransomware], |_| 0));
+        let is_restored_at_home = |application: &&ApplicationPlan| {
+            let restore =
+                result(application, Disaster::Ransomware).and_then(|it| it.restore.as_ref());
+            restore.is_none_or(|restore| restore.onto == self.plan.sites[0].name)
+        };
+        let (home, away): (Vec<_>, Vec<_>) =
+            protected.iter().copied().partition(is_restored_at_home);
+        let (cold, warm): (Vec<_>, Vec<_>) =
+            away.into_iter().partition(|it| it.cold_site.is_some());
+        steps.extend(Self::restores(&home, &[Disaster::Ransomware]));
+        if !warm.is_empty() {
+            steps.extend(Self::restores(&warm, &[Disaster::Ransomware]));
+            steps.extend(self.switch(&warm, false));
+        }
+        if !cold.is_empty() {
+            steps.extend(self.cold_start(&cold, &[Disaster::Ransomware]));
+        }
         if self.plan.failover.is_some() {
             steps.push((
                 "Refill the standbys from the production site".to_owned(),
@@ -376,7 +468,7 @@ impl<'a> Runbook<'a> {
                 ),
                 (
                     "Copy the files back from the latest snapshot that has them".to_owned(),
-                    format!("At {rate} Gbit/s (assumed)"),
+                    format!("At up to {rate} Gbit/s (assumed)"),
                 ),
             ]);
             self.results(|result| result.disaster == Disaster::FilesDeleted);
@@ -402,10 +494,17 @@ impl<'a> Runbook<'a> {
         }
         self.paragraph("## Failback");
         self.paragraph("The plan does not test this procedure. The scenario files have it.");
+        let has_standby = |site: &&SitePlan| site.roles.contains(&SiteRole::Standby);
+        let links = self.plan.sites.iter().filter(has_standby).flat_map(|site| &site.link);
+        let full_copy = links.map(|link| link.full_copy_s).max().unwrap_or_default();
+        let copy_back = format!(
+            "Up to {} over the link for an empty site (computed), unless disks are shipped",
+            time(full_copy)
+        );
         let steps = [
             (
                 "Keep the returned site fenced, and copy the data back while the applications run",
-                "Depends on the volume",
+                &*copy_back,
             ),
             ("Rebuild the first site's database, and make it the primary", "Minutes"),
             ("Stop the writers", "Downtime starts"),

@@ -1,6 +1,8 @@
 //! The scenario file of one application.
 
-use hadr_plan::outcome::{ApplicationPlan, PhaseKind, Plan};
+use hadr_campaign::recovery::Seconds;
+use hadr_plan::Disaster;
+use hadr_plan::outcome::{ApplicationPlan, DisasterResult, Plan};
 use hadr_scenario::serialize::text;
 use hadr_text::paragraph;
 
@@ -19,18 +21,18 @@ pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan
     lines
 }
 
-/// The parts of the plan's figures that the file cannot show.
+/// The most that the plan adds to the figures that the file gives.
 fn omissions(application: &ApplicationPlan) -> Vec<String> {
-    const ADDED: [(PhaseKind, &str); 3] = [
-        (PhaseKind::RestoreWait, "the RTO for shared or limited restore bandwidth"),
-        (PhaseKind::ScaleUp, "the RTO to scale up the standby"),
-        (PhaseKind::SharedLink, "the RPO for the link's peak load"),
+    let most = |added: fn(&DisasterResult) -> Seconds| application.results.iter().map(added).max();
+    let parts = [
+        (
+            most(|result| result.rto.added_to_scenario),
+            "an RTO, for other restores, slower links or the scaling of a standby",
+        ),
+        (most(|result| result.rpo.added_to_scenario), "an RPO, for peak load or long intervals"),
     ];
-    let found = ADDED.into_iter().filter_map(|(kind, what)| {
-        let phases =
-            application.results.iter().flat_map(|it| it.rto.phases.iter().chain(&it.rpo.phases));
-        let most = phases.filter(|phase| phase.kind == kind).map(|phase| phase.s).max()?;
-        Some(format!("up to {} to {what}", time(most)))
+    let found = parts.into_iter().filter_map(|(most, what)| {
+        Some(format!("up to {} to {what}", time(most.filter(|most| !most.0.is_zero())?)))
     });
     found.collect()
 }
@@ -40,14 +42,15 @@ pub(super) fn scenario(report: &Report<'_>, plan: &Plan, application: &Applicati
     if !plan.relaxed_targets.is_empty() {
         notes.push("This is the closest plan. It does not meet the estate's targets.".to_owned());
     }
-    let off_site = application.backups.iter().map(|backup| &backup.site).rfind(|site| {
+    let elsewhere = application.backups.iter().map(|backup| &backup.site).rfind(|site| {
         **site != plan.sites[0].name && Some(*site) != application.partner_site.as_ref()
     });
     let standby = application.standby.as_ref().map(|standby| &standby.site);
     let names = [
         ("main", Some(&plan.sites[0].name)),
         ("partner", application.partner_site.as_ref()),
-        ("remote or off-site", standby.or(off_site)),
+        (if standby.is_some() { "remote" } else { "remote or off-site" }, standby.or(elsewhere)),
+        ("off-site", elsewhere.filter(|site| standby.is_some_and(|other| other != *site))),
     ];
     let names =
         names.into_iter().filter_map(|(own, site)| Some(format!("{own} is {}", text(site?))));
@@ -63,6 +66,15 @@ pub(super) fn scenario(report: &Report<'_>, plan: &Plan, application: &Applicati
         alone += &format!(" The plan adds {}.", added.join(", and "));
     }
     notes.push(alone);
+    let mut ransomware =
+        application.results.iter().filter(|it| it.disaster == Disaster::Ransomware);
+    if ransomware.any(|it| it.restore.as_ref().is_some_and(|it| it.onto != plan.sites[0].name)) {
+        notes.push(
+            "After ransomware, this file restores into the main site. The plan restores beside \
+             the backups, so its RTO builds on that of site-loss."
+                .to_owned(),
+        );
+    }
 
     let comments = notes.iter().flat_map(|note| {
         Vec::from_iter(paragraph("  ", note).lines().map(|line| format!("#{}\n", &line[1..])))

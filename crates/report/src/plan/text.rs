@@ -1,17 +1,18 @@
 //! The plan on one screen.
 
+use std::cmp::Reverse;
 use std::path::Path;
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::internal::Basis;
-use hadr_campaign::recovery::{FailureClass, FigureKind};
+use hadr_campaign::recovery::FailureClass;
 use hadr_plan::outcome::{
     ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status, Unfinished,
 };
-use hadr_text::{clipped, paragraph};
+use hadr_systems::notes::Notes;
+use hadr_text::{clipped, paragraph, plural, width, wrap};
 
 use super::wording::{PLAIN, number};
-use super::{PAGE_FILE, RUNBOOK_FILE, Report, SCENARIO_FOLDER};
+use super::{Report, cautions};
 use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, figure, time};
 use crate::format::columns::table;
@@ -23,7 +24,10 @@ use crate::run::text::TextOptions;
 /// The report has those that do not fit.
 const APPLICATIONS_MAX: usize = 6;
 const ITEMS_MAX: usize = 4;
-const NAME_CHARS_MAX: usize = 18;
+const CAUTIONS_MAX: usize = 3;
+/// A longer name gets a line of its own, so that it leaves room for the other columns.
+const NAME_WIDTH_MAX: usize = 18;
+const LINE_WIDTH: usize = 100;
 
 struct Screen<'a> {
     outcome: &'a Outcome,
@@ -40,72 +44,80 @@ pub fn screen(
     let mut screen = Screen { outcome, paint, text: String::new() };
     screen.answer();
     if let Some(plan) = report.shown() {
-        screen.build(plan);
+        screen.additions(plan);
         screen.figures(plan);
-        let style = NoteStyle::with_page(paint, plan.applications.len(), details);
-        screen.text += &notes::screen(&report.notes, style);
-    }
-    if let Some(plan) = outcome.plan.as_ref().filter(|_| outcome.unfinished.is_none()) {
-        let first = plan.costliest_targets.first().map(|saving| PLAIN.saving(saving, outcome));
-        let none = "No application's target raises the cost by itself.".to_owned();
-        screen.section("Costliest target", [first.unwrap_or(none)].into_iter());
+        screen.deciding(plan);
+        let count = plan.applications.len();
+        match details {
+            true => screen.text += &notes::screen(&report.notes, NoteStyle::complete(paint, count)),
+            false => screen.cautions(&report.notes, count),
+        }
     }
 
+    screen.text.push('\n');
+    outcome.plan.iter().for_each(|plan| screen.evidence(plan));
     let files = match report.shown() {
-        Some(_) => format!(", {RUNBOOK_FILE} and {SCENARIO_FOLDER}/"),
-        None => String::new(),
+        Some(_) => "The report, the runbook and the scenarios are",
+        None => "The report is",
     };
-    format!(
-        "{}\nreport: {}/{PAGE_FILE}{files}\nreproduce: {}",
-        screen.text,
-        folder.display(),
-        report.reproduce
-    )
+    format!("{}{files} in {}.\nreproduce: {}", screen.text, folder.display(), report.reproduce)
 }
 
-/// The cost and the protections of an interim plan, on one line.
+/// The added cost and the protections of an interim plan, on one line.
 pub fn interim_headline(outcome: &Outcome) -> Option<String> {
     let plan = outcome.plan.as_ref()?;
     let shown = plan.applications.iter().take(APPLICATIONS_MAX).map(|application| {
-        format!("{}: {}", clipped(&application.name, NAME_CHARS_MAX), application.protection.name())
+        format!("{}: {}", clipped(&application.name, NAME_WIDTH_MAX), application.protection.name())
     });
     let mut protections = Vec::from_iter(shown);
     let hidden = plan.applications.len() - protections.len();
     protections.extend((0 < hidden).then(|| format!("{hidden} more")));
-    let cost = PLAIN.money(plan.annual_cost, outcome);
-    Some(format!(
-        "Provisional: The cheapest plan costs {cost} a year ({}).",
-        protections.join(", ")
-    ))
+    let cost = PLAIN.money(plan.added_annual_cost, outcome);
+    Some(format!("Provisional: The cheapest plan adds {cost} a year ({}).", protections.join(", ")))
 }
 
-/// The percentages that are simulated, computed and assumed.
-fn basis(measured: &Measured) -> String {
-    let parts = [Basis::Simulated, Basis::Computed, Basis::Assumed]
-        .map(|it| u128::from(measured.time_of(it).0.as_nanos()));
-    let total: u128 = parts.iter().sum();
-    let share = |part: u128| match (200 * part + total) / (2 * total) {
-        0 if 0 < part => "<1".to_owned(),
-        100 if part < total => "99".to_owned(),
-        percent => percent.to_string(),
+/// The results with a target, in groups of classes that have the same targets.
+fn by_targets(application: &ApplicationPlan) -> Vec<Vec<&DisasterResult>> {
+    let targets = |result: &DisasterResult| {
+        (result.rto.target_s, result.rpo.target_s, result.class == FailureClass::Logical)
     };
-    match total {
-        0 if measured.figure.s.is_some() => "100/0/0".to_owned(),
-        0 => String::new(),
-        _ => parts.map(share).join("/"),
+    let has_target = |it: &&DisasterResult| it.rto.target_s.or(it.rpo.target_s).is_some();
+    group_by(application.results.iter().filter(has_target), |it| targets(it))
+}
+
+/// Of each group of targets, the result with the longest RTO, and another if it loses more data.
+fn worst_results(application: &ApplicationPlan) -> Vec<&DisasterResult> {
+    let mut worst: Vec<&DisasterResult> = Vec::new();
+    for group in by_targets(application) {
+        // Of equal results, the first is the more common disaster.
+        let slowest = group.iter().rev().max_by_key(|it| (it.rto.figure, it.rpo.figure));
+        let lossiest = group.iter().rev().max_by_key(|it| it.rpo.figure);
+        let lossiest =
+            lossiest.filter(|it| slowest.is_some_and(|one| one.rpo.figure < it.rpo.figure));
+        worst.extend(slowest.into_iter().chain(lossiest));
     }
+    worst.sort_by_key(|result| Reverse(share_used_ppm(&result.rto)));
+    worst
+}
+
+fn result_row(result: &DisasterResult) -> Vec<String> {
+    let cells = [&result.rto, &result.rpo].into_iter().flat_map(|measured| {
+        [figure(measured.figure), measured.target_s.map_or("any".to_owned(), exact)]
+    });
+    [PLAIN.disaster(result.disaster)].into_iter().chain(cells).collect()
+}
+
+fn share_used_ppm(measured: &Measured) -> u128 {
+    let times = measured.figure.s.zip(measured.target_s);
+    let [used, target] = times.map_or([0, 1], |(one, two)| [one, two].map(|it| it.0.as_nanos()));
+    u128::from(used) * 1_000_000 / u128::from(target.max(1))
 }
 
 /// The worst figures among the classes that have the same targets.
 pub(super) fn worst_by_targets(
     application: &ApplicationPlan,
 ) -> Vec<(Vec<FailureClass>, [&Measured; 2])> {
-    let targets = |result: &DisasterResult| {
-        (result.rto.target_s, result.rpo.target_s, result.class == FailureClass::Logical)
-    };
-    let has_target = |it: &&DisasterResult| it.rto.target_s.or(it.rpo.target_s).is_some();
-    let groups = group_by(application.results.iter().filter(has_target), |it| targets(it));
-    Vec::from_iter(groups.into_iter().map(|group| {
+    Vec::from_iter(by_targets(application).into_iter().map(|group| {
         let mut classes = Vec::new();
         let mut worst = [&group[0].rto, &group[0].rpo];
         for result in group {
@@ -146,51 +158,58 @@ impl Screen<'_> {
     fn answer(&mut self) {
         let outcome = self.outcome;
         match (&outcome.plan, outcome.status) {
-            (Some(plan), _) => self.confirmation(plan),
-            (None, Status::Undecided) => {
-                self.say(Some(Ink::Doubt), "undecided", &[]);
-                self.open_options();
-            }
+            (Some(plan), _) => self.line(Some(Ink::Good), "", &PLAIN.headline(plan, outcome)),
+            (None, Status::Undecided) => self.say(Some(Ink::Doubt), "undecided", &[]),
             (None, Status::Infeasible | Status::Planned) => {
                 let key = if outcome.is_firm { "infeasible" } else { "infeasible-provisionally" };
                 self.say(Some(Ink::Bad), key, &[]);
+            }
+        }
+        let mut today = PLAIN.today(outcome);
+        if ITEMS_MAX < today.len() {
+            today.splice(ITEMS_MAX - 1.., ["The report has the other applications.".to_owned()]);
+        }
+        if !today.is_empty() {
+            self.line(None, "", &today.join(" "));
+        }
+
+        match outcome.status {
+            Status::Planned => {}
+            Status::Undecided => self.open_options(),
+            Status::Infeasible => {
                 self.section("Targets in conflict", PLAIN.conflict_paragraphs(outcome).into_iter());
             }
         }
         if let Some(plan) = &outcome.closest_plan {
-            self.text.push('\n');
-            let cost = PLAIN.money(plan.annual_cost, outcome);
-            self.line(
-                Some(Ink::Strong),
-                "",
-                &format!("Closest plan: {cost} a year (provisional). It needs these targets:"),
-            );
-            self.line(None, "  ", &PLAIN.limits(&plan.relaxed_targets).join("; "));
+            let cost = PLAIN.money(plan.added_annual_cost, outcome);
+            let heading =
+                [PLAIN.say("closest-plan", &[("cost", &cost)]), PLAIN.say("needs-targets", &[])];
+            self.section(&heading.join(" "), PLAIN.limits(&plan.relaxed_targets).into_iter());
         }
     }
 
-    fn confirmation(&mut self, plan: &Plan) {
+    /// How sure the plan is.
+    fn evidence(&mut self, plan: &Plan) {
         let outcome = self.outcome;
-        let cost = PLAIN.money(plan.annual_cost, outcome);
-        self.say(Some(Ink::Good), "cheapest-searched", &[("cost", &cost)]);
         let confidence = outcome.search.confidence;
         let [share, level] = [confidence.share_percent(), confidence.level_percent()].map(number);
         let runs = plan.applications.iter().flat_map(|it| &it.results).map(|it| it.runs).min();
         let doubt = Some(Ink::Doubt);
-        match runs {
+        match runs.map(|runs| runs.to_string()) {
             _ if outcome.unfinished == Some(Unfinished::Confirmation) => {
                 self.say(doubt, "screened-only", &[]);
             }
             _ if outcome.unfinished.is_some() => self.say(doubt, "targets-not-priced", &[]),
             None => self.say(doubt, "nothing-tested", &[]),
-            Some(_) if plan.verdict == TargetVerdict::Met => {
-                self.say(None, "confirmed-fresh", &[("share", &share), ("level", &level)]);
+            Some(runs) if plan.verdict == TargetVerdict::Met => {
+                let values = [("runs", &*runs), ("share", &share), ("level", &level)];
+                self.say(None, "confirmed-fresh", &values);
             }
-            Some(runs) => self.say(doubt, "too-few-runs", &[("runs", &runs.to_string())]),
+            Some(runs) => self.say(doubt, "too-few-runs", &[("runs", &runs)]),
         }
 
         let cheaper = outcome.search.least_possible_cost.filter(|it| *it < plan.annual_cost);
-        if let Some(cost) = cheaper {
+        if let Some(cost) = cheaper.map(|it| it.saturating_sub(outcome.today.annual_cost)) {
             self.say(doubt, "cheaper-possible", &[("cost", &PLAIN.money(cost, outcome))]);
             self.open_options();
         } else if !outcome.search.is_complete {
@@ -217,86 +236,167 @@ impl Screen<'_> {
         }
     }
 
-    fn build(&mut self, plan: &Plan) {
-        let shown = plan.applications.iter().take(APPLICATIONS_MAX);
-        let mut rows = Vec::from_iter(shown.map(|it| {
-            (clipped(&it.name, NAME_CHARS_MAX), it.annual_cost, PLAIN.build(it).join("; "))
+    /// One row for the tenants of a cluster that get the same additions, dearest first, and then
+    /// the shared ones.
+    fn addition_rows(&self, plan: &Plan) -> Vec<Addition> {
+        let all = plan.applications.iter().map(|it| (it, PLAIN.additions(it).join(" ")));
+        let groups = group_by(all.filter(|(_, text)| !text.is_empty()), |(it, text)| {
+            (it.cluster.as_ref().ok_or(&it.name), text.clone())
+        });
+        let mut rows = Vec::from_iter(groups.into_iter().map(|group| {
+            let names = Vec::from_iter(group.iter().map(|(it, _)| it.name.clone()));
+            let cost = group.iter().map(|(it, _)| it.added_annual_cost).sum();
+            (names.len(), Addition { name: PLAIN.subjects(&names), text: group[0].1.clone(), cost })
         }));
-        if let rest @ [_, ..] = &plan.applications[rows.len()..] {
-            let cost = rest.iter().map(|it| it.annual_cost).sum();
-            rows.push((format!("{} more", rest.len()), cost, "see the report".to_owned()));
+        rows.sort_by_key(|(_, row)| Reverse(row.cost));
+        if APPLICATIONS_MAX < rows.len() {
+            let rest = rows.split_off(APPLICATIONS_MAX - 1);
+            let (count, cost) =
+                rest.iter().fold((0, 0), |sum, (n, row)| (sum.0 + n, sum.1 + row.cost));
+            let text = format!("The report has the additions for {count} more applications.");
+            rows.push((count, Addition { name: "Others".to_owned(), text, cost }));
         }
-        let replaced = plan.required_settings.iter().filter(|it| it.replaces_own).count();
-        let mut settings =
-            format!(" The runbook lists {} required settings", plan.required_settings.len());
-        settings += &if replaced == 0 {
-            ".".to_owned()
-        } else {
-            format!(", replacing {replaced} of yours.")
-        };
-        rows.push((
-            "shared".to_owned(),
-            plan.shared_cost,
-            PLAIN.shared(plan).join("; ") + "." + &settings,
-        ));
 
+        let shared = plan.shared_additions.iter().enumerate().map(|(at, addition)| Addition {
+            name: if at == 0 { PLAIN.say("shared", &[]) } else { String::new() },
+            text: PLAIN.shared_addition(addition, plan, self.outcome),
+            cost: addition.annual_cost,
+        });
+        rows.into_iter().map(|(_, row)| row).chain(shared).collect()
+    }
+
+    fn additions(&mut self, plan: &Plan) {
+        let rows = self.addition_rows(plan);
+        if rows.is_empty() {
+            return;
+        }
         let heading = format!("{} a year", self.outcome.currency);
-        let names = rows.iter().map(|row| row.0.chars().count()).max().unwrap_or(0);
-        let costs = grouped(plan.annual_cost).chars().count().max(heading.chars().count());
-        self.text.push('\n');
-        self.line(
-            Some(Ink::Strong),
-            &format!("{:names$}  {heading:>costs$}  ", ""),
-            "What to build",
+        let costs = width(&heading).max(width(&grouped(plan.added_annual_cost)));
+        let names = name_column(rows.iter().map(|row| row.name.as_str()));
+        let texts = LINE_WIDTH.saturating_sub(names + costs + 6).max(20);
+        let title = padded(&PLAIN.say("what-to-build", &[]), names + texts + 4);
+        self.text += &format!(
+            "\n{}\n",
+            self.paint.with(Ink::Strong, &format!("{title}  {heading:>costs$}"))
         );
-        for (name, cost, text) in rows {
-            self.line(None, &format!("{name:names$}  {:>costs$}  ", grouped(cost)), &text);
+
+        for Addition { mut name, text, cost } in rows {
+            if names < width(&name) {
+                self.line(None, "  ", &std::mem::take(&mut name));
+            }
+            let mut cost = grouped(cost);
+            for line in wrap(&text, texts) {
+                let [name, cost] = [&mut name, &mut cost].map(std::mem::take);
+                let row =
+                    format!("  {}  {}  {cost:>costs$}", padded(&name, names), padded(&line, texts));
+                self.text += &format!("{}\n", row.trim_end());
+            }
         }
     }
 
     fn figures(&mut self, plan: &Plan) {
-        let header = ["", "failures", "RTO", "target", "basis*", "RPO", "target", "basis*"];
-        let (mut rows, mut latencies) = (vec![Vec::from(header.map(String::from))], Vec::new());
-        for application in plan.applications.iter().take(APPLICATIONS_MAX) {
-            let mut name = clipped(&application.name, NAME_CHARS_MAX);
-            for (classes, worst) in worst_by_targets(application) {
-                let mut row = vec![std::mem::take(&mut name), PLAIN.classes(&classes)];
-                row.extend(worst.iter().flat_map(|it| {
-                    let shares = if it.figure.kind == FigureKind::NoWrites {
-                        String::new()
-                    } else {
-                        basis(it)
-                    };
-                    [figure(it.figure), it.target_s.map_or("any".to_owned(), exact), shares]
-                }));
-                rows.push(row);
-            }
-            latencies.extend(application.write_latency.iter().map(|it| {
-                let unit = if it.service == "hdfs-write" { " a file" } else { "" };
-                let target = it.target_s.map(|it| format!(" (target {})", exact(it)));
-                format!(
-                    "{} {}{unit}{}",
-                    application.name,
-                    time(it.p99_s),
-                    target.unwrap_or_default()
-                )
-            }));
+        let all = plan.applications.iter().map(|it| (&it.name, worst_results(it)));
+        let mut all = Vec::from_iter(all.filter(|(_, results)| !results.is_empty()));
+        all.sort_by_key(|(_, results)| Reverse(share_used_ppm(&results[0].rto)));
+        let all = all.into_iter().map(|(name, results)| {
+            (name.clone(), Vec::from_iter(results.into_iter().map(result_row)))
+        });
+        let mut all = group_by(all, |(_, rows)| rows.clone());
+        let hidden: usize =
+            all.split_off(all.len().min(APPLICATIONS_MAX)).iter().map(Vec::len).sum();
+
+        let header = ["", "Recovery time", "Target", "Data loss", "Target"];
+        let mut rows = vec![Vec::from(header.map(String::from))];
+        let mut owners = vec![String::new()];
+        for group in &all {
+            let names = Vec::from_iter(group.iter().map(|(name, _)| name.clone()));
+            owners.push(PLAIN.subjects(&names));
+            rows.extend(group[0].1.iter().cloned());
+            owners.resize(rows.len(), String::new());
         }
 
-        self.text.push('\n');
-        if 1 < rows.len() {
-            let text = table(&rows);
-            let (header, body) = text.split_once('\n').unwrap_or_default();
-            self.text += &format!("{}\n{body}", self.paint.with(Ink::Strong, header));
-            let share = number(self.outcome.search.confidence.share_percent());
-            let note = format!(
-                "* Per cent simulated/computed/assumed. Figures are the p{share} of the worst \
-                 disaster."
-            );
-            self.line(Some(Ink::Faint), "", &note);
+        let names = name_column(owners.iter().map(String::as_str));
+        let lines = table(&rows);
+        for (at, (mut name, line)) in
+            owners.iter().map(String::as_str).zip(lines.lines()).enumerate()
+        {
+            if names < width(name) {
+                self.line(None, "  ", std::mem::take(&mut name));
+            }
+            let row = format!("  {}  {line}", padded(name, names));
+            match at {
+                0 if all.is_empty() => {}
+                0 => self.text += &format!("\n{}\n", self.paint.with(Ink::Strong, &row)),
+                _ => self.text += &format!("{row}\n"),
+            }
         }
-        if !latencies.is_empty() {
-            self.line(None, "", &format!("Simulated p99 of writes: {}.", latencies.join(", ")));
+        if 0 < hidden {
+            let rest = plural(hidden, "application");
+            self.line(
+                Some(Ink::Faint),
+                "  ",
+                &format!("The report has {rest} with more time to spare."),
+            );
+        }
+        self.latencies(plan);
+    }
+
+    fn latencies(&mut self, plan: &Plan) {
+        let measured =
+            plan.applications.iter().filter_map(|it| Some((&it.name, it.write_latency.as_ref()?)));
+        let groups = group_by(measured, |(_, latency)| (latency.p99_s, latency.target_s));
+        for group in groups.iter().take(ITEMS_MAX) {
+            let names = Vec::from_iter(group.iter().map(|(name, _)| (*name).clone()));
+            let (names, latency) = (PLAIN.subjects(&names), group[0].1);
+            let what = if latency.service == "hdfs-write" { "small files" } else { "writes" };
+            let target = latency.target_s.map(|it| format!(", against a target of {}", exact(it)));
+            let (p99, target) = (time(latency.p99_s), target.unwrap_or_default());
+            self.line(None, "  ", &format!("For {names}, 99% of {what} take up to {p99}{target}."));
         }
     }
+
+    fn deciding(&mut self, plan: &Plan) {
+        let assumption = PLAIN.deciding(self.outcome).into_iter().next();
+        let target = plan.costliest_targets.first().map(|it| PLAIN.saving(it, self.outcome));
+        let items = Vec::from_iter(assumption.into_iter().chain(target));
+        self.section(&PLAIN.say("deciding", &[]), items.into_iter());
+    }
+
+    fn cautions(&mut self, notes: &Notes, applications: usize) {
+        let ranked = cautions::ranked(notes);
+        if !ranked.is_empty() {
+            self.text.push('\n');
+            self.line(Some(Ink::Strong), "", "Check before you commit");
+        }
+        for (number, note) in (1..=CAUTIONS_MAX).zip(ranked) {
+            let mut sentence = notes::sentence(note, applications);
+            // A note is worded to follow its subject. Names and file names keep their case.
+            let starts_with_word = note.text.split(' ').next().is_some_and(|word| {
+                word != "hadr"
+                    && word
+                        .trim_end_matches(',')
+                        .chars()
+                        .all(|c| c.is_ascii_lowercase() || c == '\'')
+            });
+            if sentence.starts_with(&note.text) && starts_with_word && !sentence.is_empty() {
+                sentence[..1].make_ascii_uppercase();
+            }
+            self.line(Some(Ink::Doubt), &format!("{number:3}. "), &sentence);
+        }
+    }
+}
+
+struct Addition {
+    name: String,
+    text: String,
+    cost: u64,
+}
+
+/// The width of a column for those of `names` that are short enough to share their line.
+fn name_column<'a>(names: impl Iterator<Item = &'a str>) -> usize {
+    names.map(width).filter(|own| *own <= NAME_WIDTH_MAX).max().unwrap_or(0)
+}
+
+fn padded(text: &str, columns: usize) -> String {
+    format!("{text}{}", " ".repeat(columns.saturating_sub(width(text))))
 }

@@ -2,11 +2,11 @@
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
 use hadr_campaign::recovery::{FailureClass, Figure, FigureKind, Seconds};
-use hadr_plan::design::Timeouts;
+use hadr_plan::design::{System, Systems, Timeouts};
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
     ApplicationPlan, Cause, Conflict, Limit, LinkPlan, Outcome, Plan, Rejection, Risk, RiskKind,
-    Saving, SitePlan, StandbyPlan,
+    Saving, SharedKind, SitePlan, StandbyPlan,
 };
 use hadr_plan::{Disaster, Protection};
 use serde::Serialize;
@@ -68,7 +68,12 @@ impl Wording {
     }
 
     /// The text for a variant of an enum, such as `role.standby`.
-    fn named(self, family: &str, variant: impl Serialize, values: &[(&str, &str)]) -> String {
+    pub(super) fn named(
+        self,
+        family: &str,
+        variant: impl Serialize,
+        values: &[(&str, &str)],
+    ) -> String {
         self.say(&format!("{family}{}", variant_name(variant)), values)
     }
 
@@ -76,11 +81,11 @@ impl Wording {
         if self.is_page { "\u{a0}" } else { " " }
     }
 
-    fn list(self, items: impl IntoIterator<Item = String>, separator: &str) -> String {
+    pub(super) fn list(self, items: impl IntoIterator<Item = String>, separator: &str) -> String {
         Vec::from_iter(items).join(&self.say(separator, &[]))
     }
 
-    fn labelled(self, label: &str, text: &str) -> String {
+    pub(super) fn labelled(self, label: &str, text: &str) -> String {
         [label, text].join(&self.say("colon", &[]))
     }
 
@@ -93,7 +98,7 @@ impl Wording {
         [&*digits, &outcome.currency].join(self.unit_space())
     }
 
-    fn bandwidth(self, gbit_s: f64) -> String {
+    pub(super) fn bandwidth(self, gbit_s: f64) -> String {
         [&*number(gbit_s), "Gbit/s"].join(self.unit_space())
     }
 
@@ -105,15 +110,15 @@ impl Wording {
         }
     }
 
-    fn exact(self, duration: Seconds) -> String {
+    pub(super) fn exact(self, duration: Seconds) -> String {
         self.localized(exact(duration))
     }
 
-    fn time(self, duration: Seconds) -> String {
+    pub(super) fn time(self, duration: Seconds) -> String {
         self.localized(time(duration))
     }
 
-    fn figure(self, figure: Figure) -> String {
+    pub(super) fn figure(self, figure: Figure) -> String {
         match figure.s {
             Some(bound) if figure.kind == FigureKind::Below => format!("< {}", self.time(bound)),
             Some(value) if figure != Figure::NO_WRITES => self.time(value),
@@ -153,14 +158,23 @@ impl Wording {
         }
     }
 
+    /// The same within a sentence: `a, b and c`.
+    pub(super) fn subjects(self, names: &[String]) -> String {
+        match names.split_last() {
+            Some((last, others @ [_, ..])) if others.len() <= self.names_max => {
+                self.say("last-of-list", &[("others", &self.names(others)), ("last", last)])
+            }
+            Some(_) | None => self.names(names),
+        }
+    }
+
     pub(super) fn link(self, link: &LinkPlan) -> String {
-        let own = match link.gbit_s {
-            Some(rate) => self.say("link-of", &[("rate", &self.bandwidth(rate))]),
-            None => self.say("metro-fibres", &[]),
-        };
+        let own = self.say("link-of", &[("rate", &self.bandwidth(link.gbit_s))]);
         match link.existing_gbit_s {
             None => own,
-            existing if existing == link.gbit_s => self.say("link-existing", &[("link", &own)]),
+            existing if existing == Some(link.gbit_s) => {
+                self.say("link-existing", &[("link", &own)])
+            }
             Some(existing) => {
                 self.say("link-upgraded", &[("link", &own), ("rate", &self.bandwidth(existing))])
             }
@@ -185,7 +199,9 @@ impl Wording {
     /// What all applications share.
     pub(super) fn shared(self, plan: &Plan) -> Vec<String> {
         let mut parts = Vec::from_iter(plan.sites.iter().map(|site| self.site(site)));
-        parts.extend(plan.witness_km.map(|_| self.say("rented-witness", &[])));
+        let has = |kind| plan.shared_additions.iter().any(|addition| addition.kind == kind);
+        parts.extend(has(SharedKind::Witness).then(|| self.say("rented-witness", &[])));
+        parts.extend(has(SharedKind::ThirdSite).then(|| self.say("rented-third-site", &[])));
         if let Some(failover) = plan.failover {
             let key = if failover.has_leases { "with-leases" } else { "without-leases" };
             parts.push(self.say(key, &[("mode", &self.failover(failover.is_automatic))]));
@@ -206,6 +222,7 @@ impl Wording {
             text += &self.say(size, &[("percent", &standby.capacity_percent.to_string())]);
         }
         text + &match standby.copy_interval_s {
+            None if standby.shares_object_store => String::new(),
             Some(interval) => self.say("files-copied", &[("interval", &self.exact(interval))]),
             None => self.say("replicated-continuously", &[]),
         }
@@ -251,18 +268,37 @@ impl Wording {
     pub(super) fn unlabelled_risk(self, risk: &Risk, plan: &Plan, outcome: &Outcome) -> String {
         // Only the texts of a slow first copy and of degraded requests name a time.
         let longest = if risk.kind == RiskKind::SlowFirstCopy {
-            plan.sites.iter().filter_map(|site| site.link.as_ref()?.first_copy_s).max()
+            plan.sites.iter().filter_map(|site| Some(site.link.as_ref()?.first_copy_s)).max()
         } else {
             let results = plan.applications.iter().flat_map(|application| &application.results);
             results.map(|result| result.degraded_s).max()
         };
         let longest = self.time(longest.unwrap_or_default());
         let mut text = self.named("risk.", risk.kind, &[("time", &longest)]);
+        if risk.kind == RiskKind::SlowWrites {
+            let stretched = plan.applications.iter().filter(|it| it.partner_site.is_some());
+            text = format!("{text} {}", self.distance_limits(stretched));
+        }
         if let Some(cost) = risk.cost_to_avoid {
             text.push(' ');
             text += &self.say("cost-to-avoid", &[("cost", &self.money(cost, outcome))]);
         }
         text
+    }
+
+    /// What the documentation of the applications' systems says about stretching them far.
+    pub(super) fn distance_limits<'a>(
+        self,
+        applications: impl Iterator<Item = &'a ApplicationPlan> + Clone,
+    ) -> String {
+        let any = |has: fn(Systems) -> bool| applications.clone().any(|it| has(it.systems));
+        let limits = [
+            ("hdfs", any(Systems::has_namenodes)),
+            ("kafka", any(|systems| systems.has(System::Kafka))),
+            ("kudu", any(|systems| systems.has(System::Kudu))),
+        ];
+        let used = limits.into_iter().filter(|(_, is_used)| *is_used);
+        Vec::from_iter(used.map(|(name, _)| self.named("distance-limit.", name, &[]))).join(" ")
     }
 
     pub(super) fn saving(self, saving: &Saving, outcome: &Outcome) -> String {
@@ -325,6 +361,7 @@ impl Wording {
                 ("data_tb", &number(*data_tb)),
                 ("gbit_s", &number(*gbit_s)),
                 ("restore_s", &self.time(*restore_s)),
+                ("margin", &number(outcome.assumptions.margin_percent)),
             ]),
             Cause::FirstCopy { site, gbit_s, needed_gbit_s } => say(&[
                 ("site", site),
@@ -334,6 +371,9 @@ impl Wording {
             Cause::BackupInterval { shortest_s } => {
                 say(&[("shortest_s", &self.exact(*shortest_s))])
             }
+            Cause::SynchronousDistance => {
+                say(&[("km", &outcome.assumptions.synchronous_distance_km.to_string())])
+            }
             Cause::Simulated if !outcome.assumptions.own_settings.is_empty() => {
                 self.say("own-settings-miss", &[])
             }
@@ -341,8 +381,6 @@ impl Wording {
             | Cause::OneRegion
             | Cause::FileLatency
             | Cause::FixedLink
-            | Cause::SynchronousDistance
-            | Cause::Kudu
             | Cause::Restricted
             | Cause::Simulated
             | Cause::NoOption => say(&[]),
@@ -416,7 +454,10 @@ impl Wording {
                     ("target", &self.exact(target)),
                 ];
                 let doubt = rejection.verdict.is_provisional().then(|| self.say("too-close", &[]));
-                under(self.say("against-target", &values)) + &doubt.unwrap_or_default()
+                // A firm miss below the target is one of the margin.
+                let is_thin = rejection.figure.meets(target) && doubt.is_none();
+                let key = if is_thin { "within-margin" } else { "against-target" };
+                under(self.say(key, &values)) + &doubt.unwrap_or_default()
             }
         };
 

@@ -1,4 +1,4 @@
-// The answer: the cost and how sure it is, or why there is no plan.
+// The answer: the added cost, today's gaps and how sure the plan is, or why there is no plan.
 
 /** The answer names these risks, and only counts the others. */
 const SEVERE_RISKS = ['lost-with-site', 'lost-with-region', 'lost-to-ransomware', 'divergence'];
@@ -27,14 +27,17 @@ function confirmation(plan) {
   if (!runs.length) return doubt(say('nothing-tested'));
   if (plan.verdict !== 'met') return doubt(say('too-few-runs', { runs: Math.min(...runs) }));
   const { share_percent: share, level_percent: level } = data.search.confidence;
-  return make('p', say('confirmed-fresh', { share, level }));
+  return make('p', say('confirmed-fresh', { runs: Math.min(...runs), share, level }));
 }
+
+/** @param {number} total */
+const added = total => Math.max(0, total - data.today.annual_cost);
 
 /** Why a cheaper plan may exist. @param {Plan} plan */
 function reservation(plan) {
   const { least_possible_cost: least, is_complete } = data.search;
   if (least !== null && least < plan.annual_cost)
-    return [doubt(say('cheaper-possible', { cost: money(least) })), openOptions()];
+    return [doubt(say('cheaper-possible', { cost: money(added(least)) })), openOptions()];
   if (!is_complete) return doubt(say('search-incomplete'));
   const isUnproven = data.rejected.some(({ verdict }) => verdict === 'provisionally-missed');
   return isUnproven && !data.is_firm ? doubt(say('rejected-provisionally')) : null;
@@ -67,19 +70,21 @@ const conclusionBox = (content, className) => make('div', content, className, { 
 
 function answerSection() {
   const { plan, closest_plan: closest } = data;
+  const gaps = local(data.today_text);
+  const today = gaps.length ? make('p', gaps.join(' ')) : null;
   if (plan) {
-    const headline = make('b', say('cheapest-searched', { cost: money(plan.annual_cost) }));
-    const content = [headline, confirmation(plan), reservation(plan), riskSummary(plan)];
+    const headline = make('b', local(plan.headline_text));
+    const content = [headline, today, confirmation(plan), reservation(plan), riskSummary(plan)];
     return conclusionBox(content, data.is_firm ? 'met' : 'open');
   }
 
   const infeasible = make('b', say(data.is_firm ? 'infeasible' : 'infeasible-provisionally'));
   return [
     data.status === 'undecided'
-      ? conclusionBox([make('b', say('undecided')), openOptions()], 'open')
-      : conclusionBox([infeasible, conflictList()], 'missed'),
+      ? conclusionBox([make('b', say('undecided')), today, openOptions()], 'open')
+      : conclusionBox([infeasible, today, conflictList()], 'missed'),
     closest && [
-      make('h2', say('closest-plan', { cost: money(closest.annual_cost) })),
+      make('h2', say('closest-plan', { cost: money(closest.added_annual_cost) })),
       make('p', say('needs-targets')),
       bullets(local(closest.relaxed_text)),
       riskSummary(closest),

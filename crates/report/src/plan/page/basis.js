@@ -28,19 +28,6 @@ function shareText(share) {
   return `${percent === 0 && share ? '<1' : percent === 100 && share < 1 ? 99 : percent}%`;
 }
 
-/** A bar and the percentages. A figure without phases is simulated. @param {Measured} measured */
-function basisShares({ figure, phases }) {
-  const total = totalTime(phases);
-  if (figure.kind === 'no-writes' || (!total && figure.s === null)) return null;
-  const parts = BASES.flatMap(basis => {
-    const own = totalTime(phases.filter(phase => phase.basis === basis));
-    const share = total ? own / total : Number(basis === 'simulated');
-    const title = `${shareText(share)}\u00a0${basisName(basis)}`;
-    return share ? { className: BASIS_STYLES[basis], size: 1000 * share, title } : [];
-  });
-  return [stackedBar(parts), make('small', parts.map(part => part.title).join(' · '))];
-}
-
 /** A bar and a list of the phases. @param {Measured} measured */
 function phaseBreakdown({ phases }) {
   const total = totalTime(phases);

@@ -1,4 +1,4 @@
-// What to build for each application, and its RTO and RPO against the targets.
+// What to add for each application, and its RTO and RPO against the targets.
 
 /** @param {Application} application @param {Plan} plan */
 const applicationLink = (application, plan) =>
@@ -14,22 +14,41 @@ const againstTarget = ({ figure, target_s }) => [
   make('span', say('target-is', { target: limitText(target_s) }), 'faint limit'),
 ];
 
+/** A bar for the share of its target that a figure uses. @param {Measured} measured */
+function targetBar({ figure, target_s }) {
+  if (figure.s === null || !target_s || figure.kind === 'no-writes') return null;
+  const share = figure.s / target_s;
+  const title = say('target-used', { share: shareText(share) });
+  const used = make('i', '', '', { style: `width: ${100 * Math.min(1, share)}%` });
+  return [make('div', used, 'used', { title }), make('small', title)];
+}
+
 /** @param {Plan} plan */
 function buildTable(plan) {
-  /** @param {string[]} parts */
-  const lines = parts => parts.map(part => make('div', part));
+  /** @type {Content[][]} */
+  const rows = plan.applications.map(application => [
+    [applicationLink(application, plan), make('small', application.cluster ?? '')],
+    local(application.additions_text).join(' ') || say('nothing-to-add'),
+    formatNumber(application.added_annual_cost),
+  ]);
+  for (const [index, { text, annual_cost }] of plan.shared_additions.entries())
+    rows.push([index ? '' : say('shared'), local(text), formatNumber(annual_cost)]);
+  const cost = say('added-a-year', { currency: data.currency });
+  return dataTable([say('application'), say('protection'), cost], rows, 'build');
+}
+
+/** The whole protection of each application, including what exists. @param {Plan} plan */
+function protectionTable(plan) {
   const rows = plan.applications.map(application => {
     const [stored, changed] = [application.data_tb, application.daily_change_tb].map(formatNumber);
     const facts = say('application-facts', { stored, changed, servers: application.servers });
     return [
       [applicationLink(application, plan), make('small', application.systems.join(', '))],
-      [lines(local(application.build_text)), make('small', facts)],
-      formatNumber(application.annual_cost),
+      [local(application.build_text).map(part => make('div', part)), make('small', facts)],
     ];
   });
-  rows.push([say('shared'), lines(local(plan.shared_text)), formatNumber(plan.shared_cost)]);
-  const cost = say('cost-a-year', { currency: data.currency });
-  return dataTable([say('application'), say('protection'), cost], rows, 'build');
+  rows.push([[say('shared')], local(plan.shared_text).map(part => make('div', part))]);
+  return dataTable([say('application'), say('protection')], rows, '');
 }
 
 /**
@@ -41,7 +60,7 @@ const figureRows = (application, plan) =>
   application.worst.map(({ classes_text, figures }, index) => [
     index ? '' : applicationLink(application, plan),
     local(classes_text),
-    ...figures.map(worst => [againstTarget(worst), basisShares(worst)]),
+    ...figures.map(worst => [againstTarget(worst), targetBar(worst)]),
   ]);
 
 /** @param {Plan} plan */
@@ -53,6 +72,7 @@ function buildSection(plan) {
     const target = say('target-is', { target: limitText(latency.target_s) });
     return remarked(`${name} (${latency.service}) ${span(latency.p99_s)}`, target);
   });
+  const deciding = local(data.deciding_text);
   const figures = [
     make('h2', say(data.plan ? 'figures' : 'figures-relaxed')),
     dataTable(headings, rows, 'figures'),
@@ -63,5 +83,6 @@ function buildSection(plan) {
     buildTable(plan),
     rows.length ? figures : null,
     latencies.length ? make('p', say('write-p99', { list: latencies.join(say('comma')) })) : null,
+    deciding.length ? [make('h2', say('deciding')), bullets(deciding)] : null,
   ];
 }

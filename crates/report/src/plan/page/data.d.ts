@@ -31,17 +31,20 @@ interface DisasterResult {
 
 interface Application {
   name: string;
+  cluster: string | null;
   protection: string;
   systems: string[];
   data_tb: number;
   daily_change_tb: number;
   annual_cost: number;
+  added_annual_cost: number;
   cost: CostParts;
   servers: number;
   partner_site: string | null;
   standby: { site: string; is_active: boolean } | null;
   cold_site: string | null;
   backups: { site: string; is_immutable: boolean }[];
+  additions_text: Translated<string[]>;
   build_text: Translated<string[]>;
   /** The worst RTO and RPO among the classes that have the same targets. */
   worst: { classes_text: Translated; figures: Measured[] }[];
@@ -52,12 +55,15 @@ interface Application {
 }
 
 interface Link {
-  gbit_s: number | null;
+  gbit_s: number;
+  delivered_gbit_s: number;
   text: Translated;
   annual_cost: number;
   peak_gbit_s: number;
   mean_gbit_s: number;
-  first_copy_s: number | null;
+  first_copy_s: number;
+  shipped_tb: number;
+  catch_up_s: number;
 }
 
 interface Site {
@@ -70,6 +76,9 @@ interface Site {
 
 interface Plan {
   annual_cost: number;
+  added_annual_cost: number;
+  headline_text: Translated;
+  shared_additions: { kind: string; annual_cost: number; text: Translated }[];
   verdict: TargetVerdict;
   cost: CostParts;
   shared_cost: number;
@@ -102,6 +111,9 @@ declare const data: {
   is_firm: boolean;
   unfinished?: 'confirmation' | 'savings';
   currency: string;
+  today: { annual_cost: number };
+  today_text: Translated<string[]>;
+  deciding_text: Translated<string[]>;
   plan: Plan | null;
   closest_plan: Plan | null;
   conflicts_text: Translated<{ targets: string; reason: string; remedy: string }[]>;
@@ -114,7 +126,11 @@ declare const data: {
     first_fresh_seed: number;
     confidence: { share_percent: number; level_percent: number };
   };
-  assumptions: { own_settings: string[]; [name: string]: number | boolean | string[] };
+  assumptions: {
+    own_settings: string[];
+    link_efficiency_percent: number;
+    [name: string]: number | boolean | string[];
+  };
   estate: string;
   reproduce: string;
   version: string;

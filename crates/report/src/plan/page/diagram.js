@@ -3,6 +3,12 @@
 /** Pixels per line of names and per Latin character, and the characters that fit a name. */
 const LABELS = { line: 16, character: 7, siteMax: 16, applicationMax: 28 };
 
+const REGION_KM = 100;
+
+/** Whether the witness is in a site that the estate does not list. @param {Plan} plan */
+const hasRentedSite = plan =>
+  plan.shared_additions.some(({ kind }) => kind === 'witness' || kind === 'third-site');
+
 /** @typedef {{ kind: string, site: string, label: string, isMutual?: boolean }} Copy */
 
 /** In Latin characters. Chinese characters take about two. @param {string} text */
@@ -53,9 +59,8 @@ function copyArrow({ kind, label, isMutual }, { from, to, y }) {
 }
 
 /** @param {Link} link */
-function linkLoad({ gbit_s: rate, peak_gbit_s: peak }) {
-  if (!rate) return say('metro-fibres');
-  return say('link-load', { rate: bandwidth(rate), share: shareText(peak / rate) });
+function linkLoad({ gbit_s: rate, delivered_gbit_s: delivered, peak_gbit_s: peak }) {
+  return say('link-load', { rate: bandwidth(rate), share: shareText(peak / delivered) });
 }
 
 /**
@@ -64,7 +69,7 @@ function linkLoad({ gbit_s: rate, peak_gbit_s: peak }) {
  * @param {Plan} plan
  * @param {{ order: Site[], xAt: (column: number) => number, bottom: number }} layout
  */
-function siteHeader({ witness_km }, { order, xAt, bottom }) {
+function siteHeader(plan, { order, xAt, bottom }) {
   const homeCount = order.filter(site => site.is_in_home_region).length;
   const boxes = order.map((site, column) => {
     const [x, name] = [xAt(column), clipped(site.name, LABELS.siteMax)];
@@ -72,9 +77,10 @@ function siteHeader({ witness_km }, { order, xAt, bottom }) {
     const region = site.is_in_home_region ? [] : regionBox(x, 1, say('other-region'));
     return [...region, ...siteBox({ x, bottom, name, note })];
   });
-  if (witness_km !== null) {
-    const [x, note] = [xAt(order.length), `${formatNumber(witness_km)} km`];
-    boxes.push(regionBox(x, 1, say('third-region')));
+  if (hasRentedSite(plan)) {
+    const [x, note] = [xAt(order.length), `${formatNumber(plan.witness_km ?? 0)} km`];
+    const isNear = (plan.witness_km ?? 0) <= REGION_KM;
+    boxes.push(regionBox(x, 1, say(isNear ? 'home-region' : 'third-region')));
     boxes.push(siteBox({ x, bottom: 72, name: say('witness'), note }));
   }
   return [regionBox(xAt(0), homeCount, say('home-region')), boxes];
@@ -88,7 +94,7 @@ function planDiagram(plan) {
   const left = LABELS.character * Math.min(longest, LABELS.applicationMax);
   /** @param {number} index */
   const xAt = index => left + column * (index + 0.5);
-  const width = xAt(Math.max(2, order.length + Number(plan.witness_km !== null)) - 0.5) + 30;
+  const width = xAt(Math.max(2, order.length + Number(hasRentedSite(plan))) - 0.5) + 30;
 
   const links = order.flatMap(({ name, link }) =>
     link ? { kind: 'network', site: name, label: linkLoad(link) } : [],

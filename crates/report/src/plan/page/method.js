@@ -4,6 +4,7 @@
 function inputText(name, value) {
   if (typeof value === 'boolean') return say(value ? 'yes' : 'no');
   if (name.endsWith('_gbit_s')) return bandwidth(value);
+  if (name.endsWith('_km')) return `${formatNumber(value)}\u00a0km`;
   if (name.endsWith('_s')) return exact(value);
   return formatNumber(value) + (name.endsWith('_percent') ? '%' : '');
 }

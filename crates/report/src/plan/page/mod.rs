@@ -44,6 +44,8 @@ fn data(report: &Report<'_>) -> Value {
     let mut data = report.json.clone();
     // The risks have a section of their own, because they are translated.
     data["notes"] = json!(outcome.notes);
+    data["today_text"] = translated(|wording| wording.today(outcome));
+    data["deciding_text"] = translated(|wording| wording.deciding(outcome));
     data["conflicts_text"] = translated(|wording| wording.conflicts(outcome));
     for (index, rejection) in outcome.rejected.iter().enumerate() {
         let entry = &mut data["rejected"][index];
@@ -53,7 +55,12 @@ fn data(report: &Report<'_>) -> Value {
 
     let Some(plan) = report.shown() else { return data };
     let shown = &mut data[if outcome.plan.is_some() { "plan" } else { "closest_plan" }];
+    shown["headline_text"] = translated(|wording| wording.headline(plan, outcome));
     shown["shared_text"] = translated(|wording| wording.shared(plan));
+    for (index, addition) in plan.shared_additions.iter().enumerate() {
+        shown["shared_additions"][index]["text"] =
+            translated(|wording| wording.shared_addition(addition, plan, outcome));
+    }
     shown["relaxed_text"] = translated(|wording| wording.limits(&plan.relaxed_targets));
     for (index, site) in plan.sites.iter().enumerate() {
         let entry = &mut shown["sites"][index];
@@ -75,6 +82,7 @@ fn data(report: &Report<'_>) -> Value {
     for (index, application) in plan.applications.iter().enumerate() {
         let entry = &mut shown["applications"][index];
         entry["build_text"] = translated(|wording| wording.build(application));
+        entry["additions_text"] = translated(|wording| wording.additions(application));
         let worst = worst_by_targets(application).into_iter().map(|(classes, figures)| {
             let classes = translated(|wording| wording.classes(&classes));
             json!({ "classes_text": classes, "figures": figures })

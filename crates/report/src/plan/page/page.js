@@ -16,7 +16,7 @@ function render() {
     cost: plan && costSection(plan),
     risks: plan && risksSection(plan),
     savings: plan && savingsSection(plan),
-    alternatives: plan && alternativesSection(plan),
+    alternatives: plan && !data.unfinished ? alternativesSection(plan) : null,
     rejected: rejectedSection(),
     results: plan && resultsSection(plan),
     assumptions: assumptionsSection(plan),

@@ -3,13 +3,17 @@
 /** @param {Site} site */
 function siteRow(site) {
   const { name, km, link } = site;
-  if (!link) return [name, local(site.roles_text), '', '', '', ''];
+  if (!link) return [name, local(site.roles_text), '', '', '', '', ''];
   return [
     [name, make('small', `${formatNumber(km)} km`)],
     local(site.roles_text),
-    [local(link.text), link.gbit_s === null ? make('small', say('metro-note')) : null],
+    local(link.text),
     `${formatNumber(link.mean_gbit_s)}\u00a0/\u00a0${bandwidth(link.peak_gbit_s)}`,
-    link.first_copy_s === null ? '' : span(link.first_copy_s),
+    [
+      link.first_copy_s ? span(link.first_copy_s) : '',
+      link.shipped_tb ? make('small', say('on-disks')) : null,
+    ],
+    span(link.catch_up_s),
     money(link.annual_cost),
   ];
 }
@@ -19,12 +23,14 @@ function sitesSection(plan) {
   const used = plan.applications.flatMap(copiesOf).map(copy => copy.kind);
   const kinds = ['synchronous', 'asynchronous', 'backup'].filter(kind => used.includes(kind));
   const legend = kinds.map(kind => make('span', [make('i', '', kind), say('copy.' + kind)]));
-  const headings = ['site-name', 'roles', 'link', 'load', 'first-copy', 'link-cost'];
+  const headings = ['site-name', 'roles', 'link', 'load', 'first-copy', 'catch-up', 'link-cost'];
   const table = dataTable(headings.map(key => say(key)), plan.sites.map(siteRow), '');
+  const share = data.assumptions.link_efficiency_percent;
   return [
     make('h2', say('sites')),
     planDiagram(plan),
     make('p', legend, 'key'),
-    plan.sites.some(site => site.link) ? [table, footnote(say('links-note'))] : null,
+    plan.sites.some(site => site.link) ? [table, footnote(say('links-note', { share }))] : null,
+    protectionTable(plan),
   ];
 }

@@ -1,0 +1,117 @@
+//! Counts the servers that a design has besides its data servers, as `hadr compare` does.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_scenario::assumptions::price_list::PriceList;
+use hadr_scenario::{Scenario, Vocabulary};
+
+use crate::PlanError;
+use crate::arithmetic::{COPY_INTERVALS, Deployment, Variant};
+use crate::choice::Choice;
+use crate::design::{DesignParams, Home, Shape, Standby, Timeouts, load_text};
+use crate::estate::Estate;
+use crate::setup::SiteSetup;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Counts {
+    pub(crate) masters: f64,
+    /// Brokers and tablet servers beside HDFS, whose share of the data is unknown.
+    pub(crate) workers: f64,
+}
+
+impl Counts {
+    pub(super) fn zip(self, other: Counts, combine: impl Fn(f64, f64) -> f64) -> Counts {
+        Counts {
+            masters: combine(self.masters, other.masters),
+            workers: combine(self.workers, other.workers),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Overhead {
+    /// In production, its partner and the witness, and beside the users.
+    pub(crate) home: Counts,
+    pub(crate) remote: Counts,
+}
+
+/// The overhead of each design that the search can meet.
+pub(crate) struct Costs(BTreeMap<Variant, Overhead>);
+
+/// The design with the systems of the whole cluster, and without what does not affect its servers.
+fn layout(deployment: &Deployment<'_>) -> Variant {
+    let (own, cluster) = (deployment.shape(), deployment.cluster());
+    let shape = Shape {
+        systems: cluster.systems,
+        home: if own.is_stretched() { Home::Stretched { km: 10 } } else { Home::SingleSite },
+        standby: own.standby.map(|standby| Standby { km: 1_000, ..standby }),
+        timeouts: Timeouts::Default,
+    };
+    Variant { shape, configuration: cluster.configuration, witness_km: 500 }
+}
+
+impl Costs {
+    pub(crate) fn of(estate: &Estate, vocabulary: &Vocabulary) -> Result<Costs, PlanError> {
+        Costs::with(estate, |name, variant| {
+            let design =
+                DesignParams { settings: &[], ..estate.design(variant, COPY_INTERVALS[1]) };
+            let scenario = load_text(name, &design.text(), vocabulary)?;
+            Ok(count(&scenario, variant.shape, &estate.prices))
+        })
+    }
+
+    pub(crate) fn with(
+        estate: &Estate,
+        overhead: impl Fn(&str, Variant) -> Result<Overhead, PlanError>,
+    ) -> Result<Costs, PlanError> {
+        // Explanations also search beyond the limit on distance.
+        let mut unlimited = estate.clone();
+        unlimited.options.synchronous_km = u64::MAX;
+        let mut all = BTreeMap::new();
+        for setup in &SiteSetup::all(&unlimited, &[Timeouts::Default]) {
+            for application in &estate.applications {
+                let choices = Choice::all(estate, application, setup);
+                for choice in choices.into_iter().chain([Choice::kept(application)]) {
+                    let variant = layout(&Deployment { estate, application, setup, choice });
+                    if let Entry::Vacant(entry) = all.entry(variant) {
+                        entry.insert(overhead(&application.name, variant)?);
+                    }
+                }
+            }
+        }
+        Ok(Costs(all))
+    }
+
+    pub(super) fn overhead(&self, deployment: &Deployment<'_>) -> Overhead {
+        self.0[&layout(deployment)]
+    }
+}
+
+fn count(design: &Scenario, shape: Shape, prices: &PriceList) -> Overhead {
+    let topology = &design.topology;
+    let with_roles = |roles: &[String]| {
+        Vec::from_iter(topology.processes.iter().filter(|process| roles.contains(&process.role)))
+    };
+    // Without HDFS, the brokers are the data servers.
+    let storage = match shape.systems.has_namenodes() {
+        true => with_roles(&prices.storage_server.roles),
+        false => with_roles(&["kafka-broker".to_owned()]),
+    };
+    let hosts = with_roles(&prices.tablet_server.roles).into_iter().map(|process| process.host);
+    let workers =
+        BTreeSet::from_iter(hosts.filter(|host| storage.iter().all(|it| it.host != *host)));
+    let masters = with_roles(&prices.master_server.roles);
+
+    let mut overhead = Overhead::default();
+    for (index, site) in topology.sites.iter().enumerate() {
+        let is_here = |host: usize| topology.racks[topology.hosts[host].rack].site == index;
+        let here = || masters.iter().filter(|process| is_here(process.host));
+        // Master roles share servers, so the most numerous role decides.
+        let most = here().map(|one| here().filter(|other| other.role == one.role).count()).max();
+        let counts = if site.name == "remote" { &mut overhead.remote } else { &mut overhead.home };
+        counts.masters += most.unwrap_or(0) as f64;
+        counts.workers += workers.iter().filter(|host| is_here(**host)).count() as f64;
+    }
+    overhead
+}

@@ -1,0 +1,313 @@
+//! Sizes and prices the servers of one cluster, from what its tenants need.
+//!
+//! The cost never falls if a tenant needs more. The search relies on that for its bounds.
+
+use hadr_campaign::cost::CostParts;
+use hadr_campaign::internal::whole;
+use hadr_scenario::assumptions::price_list::{PriceList, Server};
+
+use super::Costs;
+use super::overhead::Counts;
+use crate::arithmetic::Deployment;
+use crate::choice::{Choice, Resumption};
+use crate::design::System;
+use crate::estate::{Application, Estate};
+
+/// The share of a data server's price that its disks take. A smaller standby still needs them all.
+pub(crate) const DISK_SHARE: f64 = 0.5;
+const HOURS_PER_YEAR: f64 = 8_766.0;
+
+/// When the servers in another site run. Of a cluster's pools in one site, the first has the
+/// masters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Duty {
+    Running,
+    /// With all its disks, but little compute until a failover.
+    Small,
+    Reserved,
+}
+
+/// The servers that one or more tenants need in another site.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Pool {
+    pub(crate) site: usize,
+    pub(crate) duty: Duty,
+    /// Not rounded.
+    pub(crate) data_servers: f64,
+    /// The share of a full server's price that runs all year.
+    size: f64,
+    overhead: Counts,
+}
+
+/// What one tenant needs of its cluster.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Usage {
+    pub(crate) is_stretched: bool,
+    /// Its share of the production servers, not rounded.
+    pub(crate) data_servers: f64,
+    /// The servers for Kudu's replica in the third site.
+    third_servers: f64,
+    /// The share of the compute capacity that must survive the loss of a site.
+    capacity: f64,
+    /// The share of a full server's price that production needs.
+    size: f64,
+    overhead: Counts,
+    /// Today's standby, and the new servers.
+    pub(crate) pools: [Option<Pool>; 2],
+}
+
+/// Raw bytes per byte. Erasure coding does not survive the loss of half a stripe, so a stretched
+/// cluster replicates.
+fn storage_factor(estate: &Estate, application: &Application, is_stretched: bool) -> f64 {
+    let data = &estate.prices.data;
+    let settings = estate.configuration_of(application).settings.iter();
+    let configured =
+        settings.filter(|it| it.key == data.replicas_key && application.systems.has_namenodes());
+    let replicas = configured.filter_map(|it| it.value.parse().ok()).next_back();
+    let replicas = replicas.unwrap_or(data.replicas);
+    application.storage_factor.unwrap_or(replicas).max(if is_stretched { replicas } else { 1.0 })
+}
+
+fn capacity_tb(prices: &PriceList) -> f64 {
+    prices.storage_server.capacity_tb.unwrap_or(1.0)
+}
+
+/// The data servers that an application needs in a site. If its cluster states how many run today,
+/// it has the same share of them as of the raw data.
+fn data_servers(deployment: &Deployment<'_>, site: usize, is_stretched: bool) -> f64 {
+    let Deployment { estate, application, .. } = *deployment;
+    let raw_tb =
+        |it: &Application, is_stretched| it.data_tb * storage_factor(estate, it, is_stretched);
+    let own_tb = raw_tb(application, is_stretched);
+    let by_storage = own_tb / capacity_tb(estate.prices_at(site));
+    let cluster = deployment.cluster();
+    let Some(stated) = cluster.servers else { return by_storage };
+
+    let all_tb: f64 =
+        cluster.tenants.iter().map(|at| raw_tb(&estate.applications[*at], false)).sum();
+    let share = stated as f64 * own_tb / all_tb;
+    // A provider's servers may have smaller disks than the user's own.
+    let has_other_disks = !std::ptr::eq(estate.prices_at(site), estate.prices_at(0));
+    if has_other_disks && !cluster.is_in_object_store { share.max(by_storage) } else { share }
+}
+
+/// The share of a full server's price that the compute capacity of a choice's standby takes.
+fn size(deployment: &Deployment<'_>) -> f64 {
+    DISK_SHARE + (1.0 - DISK_SHARE) * deployment.choice.standby_capacity(deployment.application)
+}
+
+fn pool(deployment: &Deployment<'_>, costs: &Costs) -> Option<Pool> {
+    let site = deployment.choice.remote_site()?;
+    let warm = deployment.estate.prices_at(site).standby.warm_percent / 100.0;
+    let (duty, size) = match deployment.choice.resumption {
+        Resumption::Rebuild | Resumption::ColdSite => (Duty::Reserved, 0.0),
+        Resumption::SmallStandby => (Duty::Small, size(deployment).min(warm)),
+        Resumption::Standby => (Duty::Running, size(deployment).min(warm)),
+        // Neither side is a standby, so the price of a warm standby does not scale it down.
+        Resumption::ActiveActive => (Duty::Running, size(deployment)),
+    };
+    let data_servers = data_servers(deployment, site, false);
+    Some(Pool { site, duty, data_servers, size, overhead: costs.overhead(deployment).remote })
+}
+
+impl Usage {
+    pub(crate) fn of(deployment: &Deployment<'_>, costs: &Costs) -> Usage {
+        let Deployment { estate, application, choice, .. } = *deployment;
+        let today = Deployment { choice: Choice::kept(application), ..*deployment };
+        let existing = pool(&today, costs);
+        // At today's standby, the data already has its servers.
+        let added = pool(deployment, costs).map(|own| match existing {
+            Some(existing) if existing.site == own.site => Pool { data_servers: 0.0, ..own },
+            Some(_) | None => own,
+        });
+
+        let stores_kudu = choice.is_stretched && application.systems.has(System::Kudu);
+        let third_tb = if stores_kudu { application.data_tb } else { 0.0 };
+        // Production shrinks beside an active second site only if it is yet to be built.
+        let may_shrink =
+            choice.resumption == Resumption::ActiveActive && !estate.options.describes_today;
+        let [own, kept] = [deployment, &today].map(|it| costs.overhead(it).home);
+        Usage {
+            is_stretched: choice.is_stretched,
+            data_servers: data_servers(deployment, 0, choice.is_stretched),
+            third_servers: third_tb / capacity_tb(estate.prices_at(0)),
+            capacity: application.capacity_after_failover,
+            size: if may_shrink { size(deployment) } else { 1.0 },
+            overhead: own.zip(kept, f64::max),
+            pools: [existing, added],
+        }
+    }
+
+    /// No more than either of two usages of one tenant.
+    pub(crate) fn least(self, other: Usage) -> Usage {
+        let added = self.pools[1].zip(other.pools[1]);
+        let common = added.filter(|(one, two)| (one.site, one.duty) == (two.site, two.duty));
+        let added = common.map(|(one, two)| Pool {
+            size: one.size.min(two.size),
+            overhead: one.overhead.zip(two.overhead, f64::min),
+            ..one
+        });
+        Usage {
+            is_stretched: self.is_stretched && other.is_stretched,
+            data_servers: self.data_servers.min(other.data_servers),
+            third_servers: self.third_servers.min(other.third_servers),
+            capacity: self.capacity,
+            size: self.size.min(other.size),
+            overhead: self.overhead.zip(other.overhead, f64::min),
+            pools: [self.pools[0], added],
+        }
+    }
+
+    /// What its data servers in other sites cost at least: in fractions, and without masters.
+    pub(crate) fn least_remote_cost(&self, estate: &Estate) -> f64 {
+        let costs = self.pools.iter().flatten().map(|pool| {
+            let prices = estate.prices_at(pool.site);
+            let mut fleet = Fleet::default();
+            fleet.add(pool.data_servers, &prices.storage_server, pool.terms(prices), prices);
+            fleet.servers + fleet.energy + fleet.on_demand
+        });
+        costs.sum()
+    }
+}
+
+/// The shares of a server's annual price that are paid to run it and to reserve it.
+#[derive(Clone, Copy)]
+struct Terms {
+    running: f64,
+    reserved: f64,
+    /// Whether the remaining share is rented for drills and disasters.
+    rents_rest: bool,
+}
+
+impl Terms {
+    const fn running(share: f64) -> Terms {
+        Terms { running: share, reserved: 0.0, rents_rest: false }
+    }
+}
+
+impl Pool {
+    fn terms(&self, prices: &PriceList) -> Terms {
+        let is_reserved = self.duty == Duty::Reserved;
+        let reserved = if is_reserved { prices.standby.cold_percent / 100.0 } else { 0.0 };
+        Terms { running: self.size, reserved, rents_rest: true }
+    }
+}
+
+/// A group of servers, and their annual cost by item.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Fleet {
+    pub(super) count: f64,
+    servers: f64,
+    energy: f64,
+    on_demand: f64,
+}
+
+impl Fleet {
+    fn add(&mut self, count: f64, server: &Server, terms: Terms, prices: &PriceList) {
+        let rest = if terms.rents_rest { 1.0 - terms.running - terms.reserved } else { 0.0 };
+        let rented = rest * prices.standby.running_hours / HOURS_PER_YEAR;
+        let watts = count * (terms.running + rented) * server.watts;
+        let mwh = watts * HOURS_PER_YEAR / 1e6 * (1.0 + prices.energy.overhead_percent / 100.0);
+        self.count += count;
+        self.servers += count * terms.running * server.annual_cost;
+        self.on_demand += count * (terms.reserved + rented) * server.annual_cost;
+        self.energy += mwh * prices.energy.price_per_mwh;
+    }
+
+    fn add_overhead(&mut self, counts: Counts, terms: Terms, prices: &PriceList) {
+        self.add(counts.workers, &prices.tablet_server, terms, prices);
+        // Masters are not scaled down with the data servers.
+        let master_terms = if terms.running == 0.0 { terms } else { Terms::running(1.0) };
+        self.add(counts.masters, &prices.master_server, master_terms, prices);
+    }
+
+    pub(super) fn cost(&self) -> CostParts {
+        let mut parts = CostParts::default();
+        [parts.servers, parts.energy, parts.on_demand] =
+            [self.servers, self.energy.floor(), self.on_demand].map(whole);
+        parts
+    }
+}
+
+/// The factor keeps a rounding error in a sum from adding a server.
+fn whole_servers(count: f64) -> f64 {
+    (count * (1.0 - 1e-12)).ceil()
+}
+
+/// The fewest data servers that can hold every replica.
+fn servers_min(prices: &PriceList) -> f64 {
+    prices.data.replicas.ceil()
+}
+
+pub(super) fn production(estate: &Estate, tenants: impl Iterator<Item = Usage>) -> Fleet {
+    let Some(all) = tenants.reduce(|sum, next| Usage {
+        is_stretched: sum.is_stretched || next.is_stretched,
+        data_servers: sum.data_servers + next.data_servers,
+        third_servers: sum.third_servers + next.third_servers,
+        capacity: sum.capacity.max(next.capacity),
+        size: sum.size.max(next.size),
+        overhead: sum.overhead.zip(next.overhead, f64::max),
+        pools: [None; 2],
+    }) else {
+        return Fleet::default();
+    };
+
+    let prices = estate.prices_at(0);
+    let needed = whole_servers(all.data_servers).max(servers_min(prices));
+    // Either half of a stretched cluster has the capacity that is needed after a failover.
+    let halves = if all.is_stretched { (2.0 * all.capacity).max(1.0) } else { 1.0 };
+    let count = whole_servers(needed * halves) + whole_servers(all.third_servers);
+    let mut fleet = Fleet::default();
+    fleet.add(count, &prices.storage_server, Terms::running(all.size), prices);
+    fleet.add_overhead(all.overhead, Terms::running(all.size), prices);
+    fleet
+}
+
+/// The cluster's servers in other sites, by site and duty.
+pub(super) fn remote(estate: &Estate, tenants: impl Iterator<Item = Usage>) -> Vec<(Pool, Fleet)> {
+    let mut pools: Vec<Pool> = Vec::new();
+    for own in tenants.flat_map(|usage| usage.pools).flatten() {
+        match pools.iter_mut().find(|pool| (pool.site, pool.duty) == (own.site, own.duty)) {
+            None => pools.push(own),
+            Some(pool) => {
+                pool.data_servers += own.data_servers;
+                pool.size = pool.size.max(own.size);
+                pool.overhead = pool.overhead.zip(own.overhead, f64::max);
+            }
+        }
+    }
+    pools.sort_by_key(|pool| (pool.site, pool.duty));
+
+    let fleets = pools.iter().enumerate().map(|(at, pool)| {
+        let prices = estate.prices_at(pool.site);
+        // The later pools of a site are further data servers of the same cluster.
+        let is_first = at == 0 || pools[at - 1].site != pool.site;
+        let least = if is_first { servers_min(prices) } else { 0.0 };
+        let count = whole_servers(pool.data_servers).max(least);
+        let mut fleet = Fleet::default();
+        fleet.add(count, &prices.storage_server, pool.terms(prices), prices);
+        if is_first {
+            fleet.add_overhead(pool.overhead, pool.terms(prices), prices);
+        }
+        (*pool, fleet)
+    });
+    fleets.collect()
+}
+
+/// The annual cost of a cluster's servers in all sites.
+pub(crate) fn cluster_cost(estate: &Estate, tenants: impl Iterator<Item = Usage> + Clone) -> u64 {
+    let others = remote(estate, tenants.clone()).into_iter().map(|(_, fleet)| fleet);
+    let fleets = others.chain([production(estate, tenants)]);
+    fleets.map(|fleet| super::total(&fleet.cost())).sum()
+}
+
+/// A lower bound on that cost, given the sum of the tenants' [`Usage::least_remote_cost`].
+pub(crate) fn least_cluster_cost(
+    estate: &Estate,
+    tenants: impl Iterator<Item = Usage>,
+    least_remote_cost: f64,
+) -> u64 {
+    /// Covers the rounding of each item of each pool.
+    const ROUNDING: f64 = 20.0;
+    super::total(&production(estate, tenants).cost()) + whole(least_remote_cost - ROUNDING)
+}

@@ -1,0 +1,167 @@
+//! The fields of an estate file. The reader, the JSON Schema and `hadr show` all use these tables.
+
+/// The kind of value that a field takes.
+#[derive(Clone, Copy)]
+pub(super) enum Shape {
+    Text,
+    Flag,
+    /// Text with a unit, or a number if it needs none.
+    Quantity,
+    /// One name, or a list of names.
+    Names,
+    Table(&'static [Key]),
+    Tables(&'static [Key]),
+    /// A table, or a list of them.
+    OneOrMore(&'static [Key]),
+    /// A table, or `"any"`.
+    TableOrAny(&'static [Key]),
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Key {
+    pub(super) name: &'static str,
+    pub(super) shape: Shape,
+    pub(super) is_required: bool,
+    /// As TOML, if it depends on no other file or field.
+    pub(super) default: Option<&'static str>,
+    pub(super) about: &'static str,
+}
+
+const fn key(name: &'static str, shape: Shape, about: &'static str) -> Key {
+    Key { name, shape, is_required: false, default: None, about }
+}
+
+impl Key {
+    const fn required(self) -> Key {
+        Key { is_required: true, ..self }
+    }
+
+    const fn or(self, default: &'static str) -> Key {
+        Key { default: Some(default), ..self }
+    }
+}
+
+use Shape::{Flag, Names, OneOrMore, Quantity, Table, TableOrAny, Tables, Text};
+
+const NAME: Key = key("name", Text, "Up to 40 characters").required();
+const USES: &str = "Any of hdfs, hbase, kafka, kudu, hive, metastore, impala and yarn";
+const STORAGE_FACTOR: Key = key("storage_factor", Quantity, "Raw bytes per byte of data");
+const CAPACITY: Key =
+    key("capacity_after_failover", Quantity, "The share of compute needed after a failover");
+const RETENTION: Key = key("retention", Quantity, "The least time for which new backups are kept");
+
+pub(super) const ESTATE: &[Key] = &[
+    key("site", Tables(SITE), "The first site is production").required(),
+    key("link", Tables(LINK), "A link from the production site"),
+    key("cluster", Tables(CLUSTER), "A cluster that applications share"),
+    key("application", Tables(APPLICATION), "An application and its targets").required(),
+    key("operators", Table(OPERATORS), "The median times of manual work"),
+    key("recovery", Table(RECOVERY), "Lead times"),
+    key("prices", Text, "A prices file, or \"cloud\""),
+    key("provider_prices", Text, "The prices file for the sites of providers"),
+    key("config", Text, "The configuration files whose settings the designs use"),
+    key("kerberos", Flag, "Whether the Hadoop services need a KDC"),
+    key("allow_divergence", Flag, "Accept automatic failover without leases").or("false"),
+    key("peak_factor", Quantity, "The peak rate of writes, as a multiple of the mean").or("3"),
+    key("restore_bandwidth", Quantity, "From backups into the clusters of one site"),
+    key("link_efficiency", Quantity, "The share of its line rate that a link delivers")
+        .or("\"94%\""),
+    key("margin", Quantity, "The share of an RTO that a restore must leave unused").or("\"20%\""),
+    key("first_copy", Quantity, "The time allowed to fill new copies").or("\"30 d\""),
+    key("ship_disks", Flag, "Whether the first copy may be shipped on disks"),
+    key("shipping_per_tb", Quantity, "The price of shipping one TB").or("30"),
+    key("witness_distance", Quantity, "Of the rented witness").or("\"500 km\""),
+    key("synchronous_distance", Quantity, "The farthest that a cluster may be stretched")
+        .or("\"100 km\""),
+    key("immutability_surcharge", Quantity, "On the price of object storage").or("\"0%\""),
+    STORAGE_FACTOR,
+    CAPACITY.or("\"100%\""),
+    RETENTION,
+];
+
+pub(super) const SITE: &[Key] = &[
+    NAME,
+    key("distance", Quantity, "From the first site"),
+    key("owned", Flag, "Whether its floor space and on-site staff are already paid for"),
+    key("provider", Flag, "Whether it is a provider's object storage and servers on demand"),
+    key("provision", Quantity, "The time to get servers running there"),
+];
+
+pub(super) const LINK: &[Key] = &[
+    key("to", Text, "The site at its other end").required(),
+    key("bandwidth", Quantity, "The line rate that is already paid for"),
+    key("upgradable", Flag, "Whether the plan may buy more bandwidth"),
+    key("price_per_gbit_s", Quantity, "The annual price of more bandwidth"),
+];
+
+pub(super) const CLUSTER: &[Key] = &[
+    NAME,
+    key("uses", Names, USES).required(),
+    key("servers", Quantity, "The data servers that run today"),
+    key("config", Text, "This cluster's own configuration files"),
+    key("object_storage", Flag, "Whether its files are in the region's object store"),
+];
+
+pub(super) const APPLICATION: &[Key] = &[
+    NAME,
+    key("cluster", Text, "The cluster that it shares"),
+    key("uses", Names, USES),
+    key("data", Quantity, "The stored data, before replication").required(),
+    key("daily_change", Quantity, "New and changed data per day").required(),
+    key("rto", Quantity, "For each failure class without an entry in targets").required(),
+    key("rpo", Quantity, "For each failure class without an entry in targets").required(),
+    key("write_latency", Quantity, "The p99 for clients in the production site"),
+    key("targets", Table(CLASSES), "The targets of single failure classes"),
+    key("protection", Names, "Any of none, backups, standby, active-active and synchronous"),
+    key("today", Table(TODAY), "The copies that exist today"),
+    STORAGE_FACTOR,
+    CAPACITY,
+    RETENTION,
+];
+
+pub(super) const CLASSES: &[Key] = &[
+    key("host", TableOrAny(TARGET), "The loss of one host"),
+    key("rack", TableOrAny(TARGET), "The loss of one rack"),
+    key("site", TableOrAny(TARGET), "The loss of one site"),
+    key("region", TableOrAny(TARGET), "The loss of every site within 100 km"),
+    key("partition", TableOrAny(TARGET), "A cut in the network"),
+    key("logical", TableOrAny(TARGET), "Deleted files and ransomware"),
+];
+
+pub(super) const TARGET: &[Key] =
+    &[key("rto", Quantity, "The recovery time"), key("rpo", Quantity, "The data loss")];
+
+pub(super) const TODAY: &[Key] = &[
+    key("backup", OneOrMore(BACKUP), "At most one in the production site and one elsewhere"),
+    key("standby", Table(STANDBY), "A running standby, with a manual failover"),
+];
+
+pub(super) const BACKUP: &[Key] = &[
+    key("site", Text, "Where the backups are kept").required(),
+    key("interval", Quantity, "The time between two backups").required(),
+    key("retention", Quantity, "The time for which a backup is kept").required(),
+    key("immutable", Flag, "Whether even an administrator cannot delete them"),
+];
+
+pub(super) const STANDBY: &[Key] = &[
+    key("site", Text, "Where it runs").required(),
+    key("interval", Quantity, "The time between two copies of files and Kudu rows"),
+];
+
+pub(super) const OPERATORS: &[Key] = &[
+    key("response", Quantity, "From the alert to the operator's response"),
+    key("decision", Quantity, "From the response to the decision to fail over"),
+    key("step", Quantity, "One manual step of the runbook"),
+    key("restart_clients", Quantity, "The restart of all clients"),
+];
+
+pub(super) const RECOVERY: &[Key] = &[
+    key("provision", Quantity, "The time to get new servers running in your own sites"),
+    key("rebuild_site", Quantity, "The time to rebuild a destroyed site"),
+    key("detect_corruption", Quantity, "The time until corruption is noticed"),
+];
+
+/// The fields that are written above the first table.
+pub(super) fn options() -> impl Iterator<Item = &'static Key> {
+    ESTATE.iter().filter(|key| !matches!(key.shape, Table(_) | Tables(_)))
+}

@@ -1,0 +1,90 @@
+use proptest::prelude::*;
+
+use super::{EstateFile, NamedFiles, with_defaults};
+
+const ESTATE: &str = r#"[[site]]
+name = "main"
+[[site]]
+name = "remote"
+distance = "600 km"
+owned = true
+[[cluster]]
+name = "lake"
+uses = ["hive"]
+servers = 60
+[[application]]
+name = "billing"
+cluster = "lake"
+data = "40 TB"
+daily_change = "400 GB"
+rto = "4 h"
+rpo = "1 h"
+today.backup = { site = "main", interval = "24 h", retention = "14 d" }
+today.standby = { site = "remote", interval = "15 min" }
+"#;
+
+#[test]
+fn impossible_clusters_and_copies_have_a_line_and_a_cause() {
+    let second = r#"[{ site = "main", interval = "1h", retention = "1d" }, { site = "main","#;
+    for (old, new, line, cause) in [
+        ("cluster = \"lake\"", "cluster = \"laek\"", 13, "did you mean \"lake\""),
+        ("data =", "uses = \"kafka\"\ndata =", 14, "its cluster does not run kafka"),
+        ("servers = 60", "servers = 0", 10, "a whole number from 1"),
+        ("servers = 60", "object_storage = true", 10, "add `servers`"),
+        ("owned = true", "owned = true\nprovider = true", 7, "either yours or a provider's"),
+        ("site = \"remote\"", "site = \"main\"", 19, "cannot be in the production site"),
+        ("site = \"remote\"", "site = \"moon\"", 19, "moon"),
+        (", interval = \"15 min\"", "", 19, "DistCp copies files periodically"),
+        ("[\"hive\"]", "[\"kafka\"]", 19, "replicate continuously"),
+        ("\"15 min\"", "\"0\"", 19, "at least 1 min"),
+        ("\"14 d\"", "\"1 h\"", 18, "deleted before the next one"),
+        ("{ site = \"main\",", second, 18, "a second backup in the production site"),
+        ("rto =", "protection = \"backups\"\nrto =", 19, "excludes today's standby"),
+    ] {
+        let mut text = ESTATE.replace(old, new);
+        if new == second {
+            text = text.replace("\"14 d\" }", "\"14 d\" }]");
+        }
+        let error = EstateFile::read("e.toml", &text).expect_err(cause).to_string();
+        assert!(error.contains(&format!("e.toml:{line}:")) && error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn shown_defaults_are_those_that_apply() {
+    let complete = |text: &str| {
+        let estate = EstateFile::read("e.toml", text).unwrap().complete(NamedFiles::default());
+        let estate = estate.unwrap();
+        let application = &estate.applications[0];
+        format!("{:?}", (&estate.options, application.targets, application.capacity_after_failover))
+    };
+    let resolved = with_defaults(ESTATE);
+    assert!(resolved.contains("synchronous_distance = \"100 km\""), "{resolved}");
+    assert_eq!(complete(&resolved), complete(ESTATE));
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        rng_seed: proptest::test_runner::RngSeed::Fixed(0),
+        failure_persistence: None,
+        ..ProptestConfig::with_cases(2_000)
+    })]
+
+    /// The same check as .fuzz/estate.rs, on estates with a word replaced by another.
+    #[test]
+    fn reader_never_panics(
+        from in any::<prop::sample::Index>(),
+        to in any::<prop::sample::Index>(),
+        odd in prop::option::of(prop::sample::select(&["0", "-1", "1e99", "[]", "{}", "\"\""][..])),
+    ) {
+        let mut words = Vec::from_iter(ESTATE.split_inclusive([' ', '\n']));
+        let (from, to) = (from.index(words.len()), to.index(words.len()));
+        let separator = &words[to][words[to].len() - 1..];
+        let word = [odd.unwrap_or(words[from].trim_end()), separator].concat();
+        words[to] = &word;
+        match EstateFile::read("e.toml", &words.concat()) {
+            Ok(file) => prop_assert!(file.complete(NamedFiles::default()).is_ok()),
+            Err(error) => prop_assert!(error.to_string().contains("e.toml:"), "{error}"),
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! Judges the protection that exists today, by the same arithmetic and runs as a plan.
+
+use hadr_campaign::assessment::TargetVerdict;
+use hadr_campaign::internal::figure;
+use hadr_campaign::recovery::Seconds;
+
+use crate::PlanError;
+use crate::choice::{Candidate, Choice};
+use crate::constraints::Constraints;
+use crate::cost::{self, Bill, Costs};
+use crate::design::Timeouts;
+use crate::estate::{Estate, Measure};
+use crate::finalist::{Finalist, Part};
+use crate::links::existing_links;
+use crate::outcome::{ApplicationToday, Rejection, Shortfall, Today};
+use crate::setup::SiteSetup;
+use crate::simulator::Simulator;
+use crate::verdicts::{Rule, Stop, test_one};
+
+/// What exists, as a plan.
+pub(crate) fn candidate(estate: &Estate, costs: &Costs) -> Candidate {
+    let mut candidate = Candidate {
+        setup: SiteSetup::of_today(Timeouts::Default),
+        links: existing_links(estate),
+        choices: estate.applications.iter().map(Choice::kept).collect(),
+        annual_cost: 0,
+    };
+    candidate.annual_cost =
+        cost::total(&Bill::of(estate, costs, &candidate, &estate.targets()).cost());
+
+    // Where ransomware leaves a choice, operators would restore where it is faster.
+    for (at, application) in estate.applications.iter().enumerate() {
+        let mut other = candidate.clone();
+        other.choices[at].restores_remotely = true;
+        if other.choices[at].is_possible(estate, application, &other.setup)
+            && logical_rto(estate, &other, at) < logical_rto(estate, &candidate, at)
+        {
+            candidate = other;
+        }
+    }
+    candidate
+}
+
+fn logical_rto(estate: &Estate, candidate: &Candidate, at: usize) -> Option<Seconds> {
+    let finalist = Finalist::new(estate, candidate, &estate.targets(), &Constraints::default());
+    finalist.parts[at].computed.last().map(|computed| Seconds(computed.rto))
+}
+
+/// Without `confirms`, an application that passes its screening runs is provisionally met.
+pub(crate) fn judge(
+    estate: &Estate,
+    candidate: &Candidate,
+    (rule, confirms): (&Rule, bool),
+    simulator: &mut Simulator<'_>,
+) -> Result<Today, PlanError> {
+    let finalist = Finalist::new(estate, candidate, &estate.targets(), &Constraints::default());
+    let mut applications = Vec::new();
+    for (at, part) in finalist.parts.iter().enumerate() {
+        // The arithmetic is a lower bound, so what it rules out needs no runs.
+        let (verdict, shortfall) = match computed_shortfall(&finalist, part) {
+            Some(shortfall) => (TargetVerdict::Missed, Some(shortfall)),
+            None => match test_one(&finalist, (at, confirms), rule, simulator) {
+                Ok(passed) => {
+                    let verdicts = passed.cells.iter().map(|(_, verdict)| *verdict);
+                    (verdicts.max().unwrap_or(TargetVerdict::Met), None)
+                }
+                Err(Stop::Rejected { rejection: miss, .. }) => {
+                    (miss.verdict, Some(Shortfall::Misses { miss, is_simulated: true }))
+                }
+                Err(Stop::Error(error)) => return Err(error),
+                Err(Stop::Deferred) => unreachable!("this rule does not defer"),
+            },
+        };
+        let name = part.deployment.application.name.clone();
+        applications.push(ApplicationToday { name, verdict, shortfall });
+    }
+
+    Ok(Today {
+        annual_cost: candidate.annual_cost,
+        has_copies: estate.applications.iter().any(|application| !application.today.is_empty()),
+        verdict: applications.iter().map(|it| it.verdict).max().unwrap_or(TargetVerdict::Met),
+        applications,
+    })
+}
+
+/// The worst way in which the arithmetic rules out one application's protection.
+pub(crate) fn computed_shortfall(finalist: &Finalist<'_>, part: &Part<'_>) -> Option<Shortfall> {
+    let deployment = &part.deployment;
+    if let Some(lost) = part.computed.iter().find(|computed| computed.route.is_none()) {
+        return Some(Shortfall::Lost { disaster: lost.disaster });
+    }
+
+    let (sites, network) = (&deployment.estate.sites, &finalist.network);
+    let is_too_slow = |site: &usize| {
+        deployment.uses_link(*site)
+            && !network.traffic[*site].can_catch_up(network.delivered[*site])
+    };
+    if let Some(site) = (1..sites.len()).find(is_too_slow) {
+        let gbit_s = finalist.candidate.links[site];
+        return Some(Shortfall::SlowLink { site: sites[site].name.clone(), gbit_s });
+    }
+
+    let figures = part.computed.iter().flat_map(|it| [(it, Measure::Rto), (it, Measure::Rpo)]);
+    let excesses = figures.filter_map(|(computed, measure)| {
+        let excess = computed.figure(measure).saturating_sub(part.limit(computed, measure)?);
+        (!excess.is_zero()).then_some((excess, computed, measure))
+    });
+    // Of equal excesses, the first is the more common disaster.
+    let (_, computed, measure) = excesses.rev().max_by_key(|(excess, ..)| *excess)?;
+    let miss = Rejection {
+        disaster: Some(computed.disaster),
+        measure: Some(measure),
+        figure: figure(computed.figure(measure)),
+        target_s: Some(Seconds(part.targets.limit(measure, computed.disaster.class()))),
+        ..part.rejection(finalist.candidate, TargetVerdict::Missed)
+    };
+    Some(Shortfall::Misses { miss: Box::new(miss), is_simulated: false })
+}

@@ -1,0 +1,154 @@
+//! What an application's scenario knows of the plan's volumes, bandwidths and backups.
+
+use std::fmt::Write;
+
+use hadr_campaign::internal::transfer_time;
+use hadr_core::engine::time::SimDuration;
+use hadr_scenario::serialize::text;
+
+use crate::arithmetic::{Deployment, Queue, Restore, Source};
+use crate::choice::Resumption;
+use crate::design::{DesignParams, System, duration_text};
+use crate::finalist::{Intervals, Network};
+use crate::traffic::{Crossings, Links, gbit_s};
+
+pub(crate) struct Volumes<'a> {
+    deployment: Deployment<'a>,
+    delivered: Links,
+    /// The sites that the scenario calls `partner` and `remote`.
+    partner: Option<usize>,
+    remote: Option<usize>,
+    /// A scenario has one bandwidth for off-site backups, which also caps its other links.
+    wan_gbit_s: Option<f64>,
+    restore_gbit_s: f64,
+    copy_gbit_s: f64,
+}
+
+impl<'a> Volumes<'a> {
+    pub(crate) fn of(deployment: Deployment<'a>, network: &Network) -> Volumes<'a> {
+        let Deployment { estate, application, setup, choice } = deployment;
+        let delivered = network.delivered;
+        let partner = setup.partner.filter(|_| choice.is_stretched);
+        // A site that only keeps backups is in the scenario if the region's loss must hit it.
+        let is_exposed =
+            |site: &usize| estate.sites[*site].is_in_home_region() && Some(*site) != partner;
+        let remote = choice.remote_site().or(choice.backup_site().filter(is_exposed));
+        let sites = [partner, remote, choice.backup_site()].into_iter().flatten();
+        let linked = sites.filter(|site| deployment.uses_link(*site));
+
+        // A scenario has one restore rate too. With remote backups, not every restore is stretched.
+        let crossings = Crossings::of(application.systems).of_bulk;
+        let stretched = partner.filter(|_| choice.remote_backups.is_none());
+        let link_limit = stretched.map_or(f64::INFINITY, |site| delivered[site] / crossings);
+        Volumes {
+            deployment,
+            delivered,
+            partner,
+            remote,
+            wan_gbit_s: linked.map(|site| delivered[site]).reduce(f64::max),
+            restore_gbit_s: estate.restore_gbit_s().min(link_limit),
+            copy_gbit_s: deployment.copy_back_gbit_s(network.spare_within(&deployment)),
+        }
+    }
+
+    /// Gives the simulated links their bandwidths.
+    pub(crate) fn apply_to(&self, design: &mut DesignParams<'_>) {
+        let linked = self.remote.filter(|site| self.deployment.uses_link(*site));
+        design.planned.partner_gbit_s = self.partner.map(|site| self.delivered[site]);
+        design.planned.remote_gbit_s = linked.map(|site| self.delivered[site]);
+        if design.shape.standby.is_none() {
+            design.backup_site_km = self.remote.map(|site| self.deployment.estate.sites[site].km);
+        }
+    }
+
+    fn is_simulated(&self, site: usize) -> bool {
+        [self.partner, self.remote].contains(&Some(site))
+    }
+
+    fn link_gbit_s(&self, site: usize) -> f64 {
+        self.wan_gbit_s.filter(|_| !self.is_simulated(site)).unwrap_or(self.delivered[site])
+    }
+
+    /// The time of a restore in the scenario's results.
+    pub(crate) fn restore_time(&self, restore: Restore) -> SimDuration {
+        // The runs of a site loss fail over to a running standby without any restore.
+        if restore.queue == Queue::LogicalRemote && self.deployment.choice.is_replicated() {
+            return SimDuration::ZERO;
+        }
+        let links = restore.crossed().map(|site| self.link_gbit_s(site));
+        transfer_time(
+            self.deployment.application.data_tb,
+            links.fold(self.restore_gbit_s, f64::min),
+        )
+    }
+
+    /// The load of a source's link in the scenario, which has the application's mean traffic only.
+    pub(crate) fn load(&self, source: Source) -> f64 {
+        let Some(site) = self.deployment.link_of(source) else { return 0.0 };
+        let Deployment { application, choice, .. } = self.deployment;
+        // A scenario takes a cold site for a replica if any store replicates, even a database.
+        let replicates = choice.is_stretched || application.systems.has(System::Metastore);
+        let replica = if replicates { choice.remote_site() } else { choice.standby_site };
+        let copies = [replica, choice.backup_site()].into_iter();
+        let count = copies.filter(|other| *other == Some(site)).count() as f64;
+        let mean = count * gbit_s(application.daily_change_tb);
+        (mean / self.link_gbit_s(site)).min(1.0)
+    }
+
+    /// The top-level fields of the scenario.
+    pub(crate) fn text(&self, intervals: &Intervals) -> String {
+        let Deployment { estate, application, choice, .. } = self.deployment;
+        let mut fields = String::new();
+        let data = [
+            ("stored_tb", Some(application.data_tb)),
+            ("written_tb_per_day", Some(application.daily_change_tb)),
+            ("restore_gbit_s", Some(self.restore_gbit_s)),
+            ("copy_gbit_s", Some(self.copy_gbit_s)),
+            ("deleted_percent", Some(estate.deleted_percent())),
+            ("replication_gbit_s", self.wan_gbit_s),
+        ];
+        for (name, value) in data.into_iter().filter_map(|(name, value)| Some((name, value?))) {
+            let _ = writeln!(fields, "data.{name} = {}", decimal(value));
+        }
+
+        let times = &estate.prices.recovery;
+        for (name, time) in [
+            ("provision", estate.provision(choice.remote_site().unwrap_or(0))),
+            ("replace_host", times.replace_host),
+            ("replace_rack", times.replace_rack),
+            ("rebuild_site", times.rebuild_site),
+            ("detect_corruption", estate.options.detect_corruption),
+        ] {
+            let _ = writeln!(fields, "recovery.{name} = {}", text(&duration_text(time)));
+        }
+        if choice.resumption == Resumption::ColdSite {
+            fields.push_str("recovery.cold_standby = \"remote\"\n");
+        }
+
+        let local = choice.has_local_backups.then(|| self.backup(0, intervals.local_backups, true));
+        let remote = choice
+            .remote_backups
+            .map(|it| self.backup(it.site, intervals.remote_backups, it.is_immutable));
+        let lines = String::from_iter(local.into_iter().chain(remote));
+        if lines.is_empty() { fields } else { format!("{fields}backup = [\n{lines}]\n") }
+    }
+
+    fn backup(&self, site: usize, interval: SimDuration, is_immutable: bool) -> String {
+        let name = match Some(site) {
+            Some(0) => "main",
+            own if own == self.partner => "partner",
+            own if own == self.remote => "remote",
+            Some(_) | None => "off-site",
+        };
+        let [interval, retention] = [interval, self.deployment.retention(site)].map(duration_text);
+        format!(
+            "    {{ site = {name:?}, interval = {interval:?}, retention = {retention:?}, \
+             immutable = {is_immutable} }},\n"
+        )
+    }
+}
+
+/// With at most six decimals, which scenarios accept.
+fn decimal(value: f64) -> String {
+    format!("{value:.6}").trim_end_matches('0').trim_end_matches('.').to_owned()
+}

@@ -1,0 +1,84 @@
+//! The notes that qualify a plan, and the order in which the screen shows them.
+
+use hadr_campaign::internal::Basis;
+use hadr_campaign::recovery::Seconds;
+use hadr_core::engine::time::SimDuration;
+use hadr_plan::Disaster;
+use hadr_plan::design::REGION_KM;
+use hadr_plan::outcome::{ApplicationPlan, Outcome, PhaseKind, Plan, Risk, RiskKind};
+use hadr_systems::notes::{Note, NoteKind, Notes};
+
+use super::wording::{PLAIN, number, risk_subjects};
+use crate::compare::figures::time;
+
+/// Some risks can make a plan unacceptable. The others tell how to operate it.
+fn risk_note(risk: &Risk, plan: &Plan, outcome: &Outcome) -> Note {
+    use RiskKind::{LeaseAgent, ObjectStore, ShortRetention, TieBreaker};
+    let is_decisive =
+        risk.kind <= ShortRetention || matches!(risk.kind, LeaseAgent | TieBreaker | ObjectStore);
+    let kind = if is_decisive { NoteKind::Risk } else { NoteKind::Caution };
+    let note = Note::new(kind, PLAIN.unlabelled_risk(risk, plan, outcome));
+    Note { designs: risk_subjects(risk).to_vec(), ..note }
+}
+
+fn operator_note(plan: &Plan) -> Option<String> {
+    let is_manual = |application: &&ApplicationPlan| {
+        application.standby.as_ref().is_some_and(|standby| !standby.failover.is_automatic)
+    };
+    let results = plan.applications.iter().filter(is_manual).flat_map(|it| &it.results);
+    let failovers =
+        results.filter(|it| matches!(it.disaster, Disaster::SiteLoss | Disaster::RegionLoss));
+    let work = failovers.map(|result| {
+        let phases = result.rto.phases.iter();
+        let own = phases.filter(|it| it.basis == Basis::Assumed && it.kind == PhaseKind::Other);
+        // A rebuilt site is an assumed time too, but no failover.
+        let own = own.filter(|_| result.restore.is_none()).map(|phase| phase.s.0);
+        own.fold(SimDuration::ZERO, SimDuration::saturating_add)
+    });
+    let longest = work.max().filter(|time| !time.is_zero())?;
+    Some(format!(
+        "Up to {} of a failover is your operators' time, which is assumed. Time it in a drill, \
+         and set [operators].",
+        time(Seconds(longest))
+    ))
+}
+
+fn restore_note(plan: &Plan, outcome: &Outcome) -> Option<String> {
+    let mut results = plan.applications.iter().flat_map(|application| &application.results);
+    results.any(|result| result.restore.is_some()).then(|| {
+        format!(
+            "Restores are assumed to run at up to {} Gbit/s. Measure yours, and set \
+             restore_bandwidth.",
+            number(outcome.assumptions.restore_gbit_s)
+        )
+    })
+}
+
+/// A user who allows more distance learns the limits, even if this plan does not use it.
+fn distance_note(plan: &Plan, outcome: &Outcome) -> Option<Note> {
+    let km = Some(outcome.assumptions.synchronous_distance_km).filter(|km| REGION_KM < *km)?;
+    let is_in_risk = plan.risks.iter().any(|risk| risk.kind == RiskKind::SlowWrites);
+    let setting = PLAIN.say("distance-limits", &[("km", &km.to_string())]);
+    let text = format!("{setting} {}", PLAIN.distance_limits(plan.applications.iter()));
+    (!is_in_risk).then(|| Note::new(NoteKind::Risk, text))
+}
+
+/// The risks and assumptions of a plan.
+pub(super) fn of(plan: &Plan, outcome: &Outcome) -> impl Iterator<Item = Note> {
+    let risks = plan.risks.iter().map(|risk| risk_note(risk, plan, outcome));
+    let assumptions = [operator_note(plan), restore_note(plan, outcome)].into_iter().flatten();
+    let assumptions = assumptions.map(|text| Note::new(NoteKind::Assumption, text));
+    risks.chain(distance_note(plan, outcome)).chain(assumptions)
+}
+
+/// The notes that could change the decision, the most likely first. A plan rests on its inputs
+/// more than on the limits of a model.
+pub(super) fn ranked(notes: &Notes) -> Vec<&Note> {
+    use NoteKind::{AmbiguousInput, Assumption, Caution, DataLoss, Interrupted, NotTested, Risk};
+    const FIRST: [NoteKind; 7] =
+        [Interrupted, AmbiguousInput, DataLoss, Risk, Assumption, NotTested, Caution];
+    let mut important = Vec::from_iter(notes.iter().filter(|note| note.affects_answer));
+    important
+        .sort_by_key(|note| FIRST.iter().position(|it| *it == note.kind).unwrap_or(FIRST.len()));
+    important
+}

@@ -1,0 +1,212 @@
+//! `hadr plan`, on estates that already run, and on the cuts that their designs must survive.
+
+use serde_json::{Value, json};
+
+use super::cli::Folder;
+use super::plan::{plan, result, seconds};
+
+const REMOTE: &str = "site = [{ name = 'main' }, { name = 'remote', distance = '600 km' }]\n";
+const LINK: &str = "link = [{ to = 'remote', bandwidth = '2 Gbit/s' }]\n";
+const METRO: &str = "site = [{ name = 'main' }, { name = 'metro', distance = '30 km' }]\n";
+
+fn application(name: &str, uses: &str, [rto, rpo]: [&str; 2], more: &str) -> String {
+    format!(
+        "[[application]]\nname = '{name}'\n{uses}\ndata = '10 TB'\ndaily_change = '500 GB'\n\
+         rto = '{rto}'\nrpo = '{rpo}'\n{more}\n"
+    )
+}
+
+fn first(document: &Value) -> &Value {
+    &document["plan"]["applications"][0]
+}
+
+#[test]
+fn adds_nothing_if_today_suffices() {
+    let today = "targets.logical = { rto = '24h', rpo = '24h' }\n\
+                 today.standby = { site = 'remote', interval = '6 h' }\n\
+                 today.backup = { site = 'main', interval = '1d', retention = '9d', immutable = true }";
+    let lake = application("lake", "uses = 'hdfs'", ["4h", "8h"], today);
+    let (text, document) = plan(&Folder::new(), &[REMOTE, LINK, &lake].concat(), "--runs 1", 0);
+    assert!(text.contains("nothing to add") && !text.contains("What to add"), "{text}");
+    assert_eq!(document["today"]["applications"][0]["verdict"], "provisionally-met");
+    assert_eq!(document["plan"]["added_annual_cost"], 0);
+    assert_eq!(document["plan"]["annual_cost"], document["today"]["annual_cost"]);
+    assert!(first(&document)["snapshot_interval_s"].is_null());
+
+    // The link is 7.4 % full at the peak, so a copy is up to 6 h × 1.074 + 1 min old.
+    let rpo = result(first(&document), "site-loss")["rpo"]["figure"]["s"].as_f64().unwrap();
+    assert!((rpo - 23_256.0).abs() < 60.0, "{rpo}");
+}
+
+#[test]
+fn copying_more_often_costs_nothing() {
+    let today = "targets.logical = 'any'\ntoday.standby = { site = 'remote', interval = '6 h' }";
+    let lake = application("lake", "uses = 'hdfs'", ["4h", "2h"], today);
+    let (text, document) = plan(&Folder::new(), &[REMOTE, LINK, &lake].concat(), "--runs 1", 0);
+    assert!(text.contains("at no added cost") && text.contains("would lose at least"), "{text}");
+    assert_eq!(document["today"]["applications"][0]["verdict"], "missed");
+    let standby = &first(&document)["standby"];
+    assert_eq!(
+        [&standby["change"], &standby["copy_interval_s"]],
+        [&json!("changed"), &json!(3_600.0)]
+    );
+}
+
+#[test]
+fn todays_link_may_be_too_slow_or_unstated() {
+    let today = "targets.logical = 'any'\ntoday.standby = { site = 'remote' }";
+    let events = application("events", "uses = 'kafka'", ["4h", "5m"], today);
+    let slow = [REMOTE, &LINK.replace("2 Gbit/s", "40 Mbit/s"), &events].concat();
+    let (text, document) = plan(&Folder::new(), &slow, "--runs 1", 0);
+    assert!(text.contains("0.04 Gbit/s to remote is too slow"), "{text}");
+    // The peak of 0.139 Gbit/s needs a link of 0.2 Gbit/s, at 20,000 for each.
+    assert_eq!(document["plan"]["added_annual_cost"], 3_200);
+
+    let (text, document) = plan(&Folder::new(), &[REMOTE, &events].concat(), "--runs 1", 0);
+    assert!(text.contains("hadr assumes 0.2 Gbit/s"), "{text}");
+    assert_eq!(document["plan"]["added_annual_cost"], 0);
+}
+
+#[test]
+fn tenants_share_a_standby_that_is_sized_for_them() {
+    let cluster = "cluster = [{ name = 'bus', uses = 'kafka', servers = 30 }]\n";
+    let urgent =
+        |name| application(name, "cluster = 'bus'", ["4h", "5m"], "targets.logical = 'any'");
+    let scratch = application("scratch", "cluster = 'bus'", ["any", "any"], "");
+    let estate = [REMOTE, cluster, &urgent("a"), &urgent("b"), &scratch].concat();
+    let (text, document) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    // Two thirds of the brokers, and three controllers.
+    assert!(text.contains("a and b") && text.contains("one standby of 23 servers"), "{text}");
+    assert_eq!(document["plan"]["applications"][2]["added_annual_cost"], 0);
+}
+
+#[test]
+fn one_tenant_stretches_the_whole_cluster() {
+    let cluster = "cluster = [{ name = 'bus', uses = 'kafka' }]\n";
+    let more = "targets = { logical = 'any', region = 'any' }";
+    let [urgent, scratch] = [("urgent", ["15m", "0"]), ("scratch", ["any", "any"])]
+        .map(|(name, targets)| application(name, "cluster = 'bus'", targets, more));
+    let (_, document) =
+        plan(&Folder::new(), &[METRO, cluster, &urgent, &scratch].concat(), "--runs 1", 0);
+    assert_eq!(document["plan"]["applications"][1]["partner_site"], "metro");
+}
+
+#[test]
+fn names_the_assumption_that_decides_and_its_value_holds() {
+    let shop = REMOTE.to_owned() + &application("events", "uses = 'kafka'", ["24h", "24h"], "");
+    let (text, document) = plan(&Folder::new(), &shop, "--runs 2", 0);
+    assert!(text.contains("recovery.provision") && first(&document)["protection"] == "standby");
+
+    let at = document["plan"]["deciding_assumptions"][0]["changes_at"].as_f64().unwrap();
+    let faster = format!("recovery.provision = '{at} s'\n{shop}");
+    let (_, document) = plan(&Folder::new(), &faster, "--runs 10", 0);
+    assert_eq!(first(&document)["cold_site"], "remote");
+
+    // A provider's servers start within the hour, and need neither floor space nor staff.
+    let (text, document) =
+        plan(&Folder::new(), &shop.replace("km'", "km', provider = true"), "--runs 2", 0);
+    assert!(text.contains("rented at remote"), "{text}");
+    assert!(document["plan"]["added_annual_cost"].as_u64() < Some(10_000), "{text}");
+}
+
+#[test]
+fn standby_on_object_storage_copies_nothing() {
+    let cluster =
+        "cluster = [{ name = 'emr', uses = 'hbase', servers = 9, object_storage = true }]\n";
+    let more = "targets = { logical = 'any', region = 'any', host = 'any', rack = 'any' }";
+    let lookup = application("lookup", "cluster = 'emr'", ["4h", "2h"], more);
+    let (_, document) = plan(&Folder::new(), &[METRO, cluster, &lookup].concat(), "--runs 1", 0);
+    assert!(document["plan"]["sites"][1]["link"].is_null());
+    let rpo = &result(first(&document), "site-loss")["rpo"];
+    assert_eq!(seconds(rpo, "name", "unflushed-edits"), 3_600.0);
+}
+
+#[test]
+fn distant_stretching_is_a_conflict_unless_allowed() {
+    let more = "targets.logical = 'any'\nprotection = 'synchronous'";
+    let estate = REMOTE.to_owned() + &application("events", "uses = 'kafka'", ["1h", "0"], more);
+    let (text, document) = plan(&Folder::new(), &estate, "--runs 1", 1);
+    assert_eq!(document["conflicts"][0]["cause"], "synchronous-distance", "{text}");
+}
+
+#[test]
+fn restore_into_a_stretched_cluster_is_limited_by_its_link() {
+    let link = "link = [{ to = 'metro', bandwidth = '1 Gbit/s', upgradable = false }]\n";
+    let more = "targets = { region = 'any', logical = { rto = '3d', rpo = '24h' } }";
+    let estate =
+        [METRO, link, &application("events", "uses = 'kafka'", ["15m", "0"], more)].concat();
+    let (_, document) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    // Two replicas of 10 TB cross at 0.94 Gbit/s.
+    let restore = seconds(&result(first(&document), "ransomware")["rto"], "name", "restore");
+    assert_eq!(restore.round(), 170_213.0);
+
+    // That is 47.3 h, which meets 57 h only without the margin.
+    let tight = estate.replace("3d", "57h");
+    plan(&Folder::new(), &tight, "--runs 1", 1);
+    plan(&Folder::new(), &format!("margin = '0%'\n{tight}"), "--runs 1", 0);
+}
+
+#[test]
+fn tie_breaker_ends_a_cut_between_the_halves() {
+    let (folder, more) = (Folder::new(), "targets = { logical = 'any', region = 'any' }");
+    let estate = METRO.to_owned() + &application("events", "uses = 'kafka'", ["15m", "0"], more);
+    let (_, document) = plan(&folder, &estate, "--runs 2", 0);
+    let cut = result(first(&document), "partner-cut");
+    assert_eq!([&cut["class"], &cut["rpo"]["worst"]["s"]], [&json!("partition"), &json!(0.0)]);
+    assert!(folder.read("out/runbook.md").contains("## The link to metro is cut"));
+
+    let run = |disaster: &str, flags: &str| {
+        let under = format!("--under builtin/disasters/{disaster}.toml --mode sparse");
+        folder.run(&format!("run out/scenarios/events.toml {under} {flags}")).1
+    };
+    assert!(run("plan/partner-cut", "").contains("powered off the second half"));
+    let without = run("plan/partner-cut", "--set topology.roles.tie-breaker=0");
+    assert!(without.contains("not recovered"), "{without}");
+    // An isolated first half must not stop the one that has taken over, even when it returns.
+    assert!(!run("sites/main-isolated", "").contains("powered off"));
+}
+
+#[test]
+fn staff_close_an_isolated_site_before_a_failover() {
+    let (folder, more) =
+        (Folder::new(), "targets = { logical = 'any', host = 'any', rack = 'any' }");
+    let estate = REMOTE.to_owned() + &application("lake", "uses = 'metastore'", ["4h", "1h"], more);
+    let (_, document) = plan(&folder, &estate, "--runs 1", 0);
+    assert!(document["plan"]["witness_km"].is_null());
+
+    let grade = |flags: &str| {
+        let files = "out/scenarios/lake.toml builtin/disasters/plan/long-isolation.toml";
+        folder.run(&format!("compare {files} --runs 2 --out c {flags}"));
+        let summary: Value = serde_json::from_str(&folder.read("c/summary.json")).unwrap();
+        summary["assessment"]["cells"][0]["split_brain_grade"].as_u64().unwrap()
+    };
+    let without = grade("--set config.sites.hadr.site-failover.on-site-fence=false");
+    assert!(grade("") < 3 && without == 3, "3 is divergence; found {without}");
+}
+
+#[test]
+fn kudu_is_stretched_over_three_metro_sites() {
+    let sites = METRO.replace("]", ", { name = 'remote', distance = '1000 km' }]");
+    let more = "targets = { host = 'any', rack = 'any', logical = 'any', partition = 'any', \
+                region = { rto = '4h', rpo = '1h' } }";
+    let estate = sites + &application("warehouse", "uses = 'kudu'", ["15m", "0"], more);
+    let (_, document) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    let warehouse = first(&document);
+    assert_eq!([&warehouse["partner_site"], &warehouse["standby"]["site"]], ["metro", "remote"]);
+    assert_eq!(document["plan"]["witness_km"], 30);
+    assert!(document["plan"]["sites"][1]["link"]["gbit_s"].as_f64() >= Some(10.0));
+}
+
+#[test]
+fn schema_and_show_know_estates() {
+    let folder = Folder::new();
+    let schema: Value = serde_json::from_str(&folder.run("schema estate").1).unwrap();
+    let fields = &schema["properties"]["application"]["items"]["properties"];
+    assert!(fields["today"]["properties"]["standby"].is_object(), "{fields}");
+
+    let (_, example) = folder.run("show estate");
+    folder.file("e.toml", &example);
+    folder.expect("show e.toml --resolved", 0, "link_efficiency = \"94%\"");
+    folder.file("e.toml", &example.replace("cluster = \"lake\"", "cluster = \"pond\""));
+    folder.expect("show e.toml", 2, "cluster \"pond\"");
+}
