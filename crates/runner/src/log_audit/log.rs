@@ -22,6 +22,8 @@ struct Replica {
     holds: Position,
     /// Whether it has since applied an entry that the log does not have.
     has_diverged: bool,
+    /// The end of the state that it last loaded.
+    loaded: Position,
 }
 
 #[derive(Clone, Default)]
@@ -32,17 +34,23 @@ pub(super) struct Log {
     replicas: OrdMap<ProcessId, Replica>,
     /// The replica that acknowledged last, unless it has since loaded another state.
     writer: Option<ProcessId>,
+    /// The end of the state from which the latest writer continued.
+    inherited: Position,
 }
 
 impl Log {
     pub(super) fn on_restored(&mut self, by: ProcessId, position: Position) {
-        self.replicas.insert(by, Replica { holds: position, has_diverged: false });
+        self.replicas
+            .insert(by, Replica { holds: position, has_diverged: false, loaded: position });
         self.writer.take_if(|writer| *writer == by);
     }
 
     /// A ZooKeeper leader restores the first position of its epoch, and then says where it began.
     pub(super) fn on_truncated(&mut self, by: ProcessId, position: Position) {
-        self.replicas.entry(by).and_modify(|replica| replica.holds = replica.holds.min(position));
+        if let Some(replica) = self.replicas.get_mut(&by) {
+            replica.holds = replica.holds.min(position);
+            replica.loaded = replica.loaded.min(position);
+        }
     }
 
     /// A replica's own state loses nothing, since another replica may still have the entries.
@@ -52,7 +60,8 @@ impl Log {
         match found {
             Ok(index) if self.surviving[index].content != entry.content => {
                 let before = Position(entry.position.0.saturating_sub(1));
-                *replica = Replica { holds: replica.holds.min(before), has_diverged: true };
+                replica.holds = replica.holds.min(before);
+                replica.has_diverged = true;
                 return;
             }
             Ok(_) => {}
@@ -62,15 +71,27 @@ impl Log {
             }
             Err(_) => return,
         }
-        *replica = Replica { holds: replica.holds.max(entry.position), has_diverged: false };
+        replica.holds = replica.holds.max(entry.position);
+        replica.has_diverged = false;
     }
 
     pub(super) fn on_acknowledged(&mut self, by: ProcessId, entry: Entry) {
         let found = self.find(entry.position);
         let replica = self.replicas.entry(by).or_default();
-        if self.writer.replace(by) == Some(by) {
+        let is_writer = self.writer == Some(by);
+        // A paused ZooKeeper leader may acknowledge a proposal that its successor loaded as a part
+        // of its state. That does not make it the writer again.
+        let is_deposed = !is_writer && replica.loaded < self.inherited;
+        if let (Err(index), true) = (found, is_deposed && entry.position <= self.inherited) {
+            self.surviving.insert(index, entry);
+            return;
+        }
+        self.writer = Some(by);
+        if is_writer {
             // A NameNode does not record its internal edits, which a standby may have applied.
             replica.holds = replica.holds.max(entry.position);
+        } else {
+            self.inherited = replica.loaded;
         }
         // A deposed writer may acknowledge an entry that its successor has already applied.
         if !found.is_ok_and(|index| self.surviving[index].content == entry.content) {
@@ -83,7 +104,8 @@ impl Log {
             self.surviving.insert(index, entry);
             replica.holds = self.surviving.last().map_or(entry.position, |last| last.position);
         }
-        *replica = Replica { holds: replica.holds.max(entry.position), has_diverged: false };
+        replica.holds = replica.holds.max(entry.position);
+        replica.has_diverged = false;
     }
 
     fn find(&self, position: Position) -> Result<usize, usize> {
@@ -130,6 +152,21 @@ mod tests {
         log.on_truncated(NEW, Position(3));
         log.on_acknowledged(NEW, entry(101, 9));
         assert_eq!(lost(&log), [4, 5]);
+    }
+
+    #[test]
+    fn late_acknowledgement_of_an_inherited_proposal_loses_nothing() {
+        let mut log = five_entries();
+        log.on_restored(NEW, Position(100));
+        log.on_truncated(NEW, Position(7));
+        log.on_acknowledged(NEW, entry(101, 9));
+        log.on_acknowledged(OLD, entry(6, 0));
+        log.on_acknowledged(OLD, entry(7, 0));
+        assert_eq!((log.lost.len(), log.surviving.len()), (0, 8));
+
+        // The successor never had this one, so the two histories cannot both survive.
+        log.on_acknowledged(OLD, entry(8, 0));
+        assert_eq!(lost(&log), [101]);
     }
 
     #[test]
