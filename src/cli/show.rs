@@ -26,7 +26,7 @@ use crate::{Error, builtin};
 /// "[redacted]", which changes no result.
 #[derive(Args)]
 pub(super) struct ShowArgs {
-    /// A file, a builtin/ path or folder, a family, or one of: prices, cloud-prices, hazards, estate
+    /// A file, a builtin/ path or folder, a family, or prices, cloud-prices, hazards or estate
     #[arg(value_name = "NAME")]
     name: String,
 

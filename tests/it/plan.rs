@@ -244,7 +244,10 @@ fn scenarios_repeat_the_plan_and_edits_are_kept() {
     let (assessment, own) =
         (&summary["assessment"], result(&document["plan"]["applications"][0], "site-loss"));
     assert_eq!(assessment["cells"][0]["headline"]["rto"]["tail"], own["rto"]["figure"]);
-    assert_eq!(assessment["designs"][0]["annual_cost"], document["plan"]["annual_cost"]);
+    // A plan rounds the energy of its two sites separately, since it bills them separately.
+    let [compared, planned] = [&assessment["designs"][0], &document["plan"]]
+        .map(|it| it["annual_cost"].as_u64().unwrap());
+    assert!([planned, planned + 1].contains(&compared), "{planned}, {compared}");
     folder.expect(&format!("run {file}"), 0, "passed");
     assert!(matches!(folder.run(&format!("fuzz {file} --runs 1")).0, 0 | 1 | 3));
 

@@ -24,7 +24,8 @@ fn first(document: &Value) -> &Value {
 fn adds_nothing_if_today_suffices() {
     let today = "targets.logical = { rto = '24h', rpo = '24h' }\n\
                  today.standby = { site = 'remote', interval = '6 h' }\n\
-                 today.backup = { site = 'main', interval = '1d', retention = '9d', immutable = true }";
+                 today.backup = { site = 'main', interval = '1d', \
+                 retention = '9d', immutable = true }";
     let lake = application("lake", "uses = 'hdfs'", ["4h", "8h"], today);
     let (text, document) = plan(&Folder::new(), &[REMOTE, LINK, &lake].concat(), "--runs 1", 0);
     assert!(text.contains("nothing to add") && !text.contains("What to add"), "{text}");
@@ -209,4 +210,45 @@ fn schema_and_show_know_estates() {
     folder.expect("show e.toml --resolved", 0, "link_efficiency = \"94%\"");
     folder.file("e.toml", &example.replace("cluster = \"lake\"", "cluster = \"pond\""));
     folder.expect("show e.toml", 2, "cluster \"pond\"");
+}
+
+#[test]
+fn slow_decisions_can_outdate_a_standby_that_suffices() {
+    let today = "targets.logical = 'any'\ntoday.standby = { site = 'remote' }";
+    let estate = [REMOTE, LINK, &application("a", "uses = 'kafka'", ["4h", "1h"], today)].concat();
+    let (text, document) = plan(&Folder::new(), &estate, "--runs 2", 0);
+    let deciding = &document["plan"]["deciding_assumptions"][0];
+    assert_eq!(deciding["field"], "operators.decision", "{text}");
+    // With a median of 2 h, the simulated p90 is 4.6 h.
+    assert!(deciding["changes_at"].as_f64().unwrap() < 7_200.0, "{text}");
+}
+
+#[test]
+fn a_standby_holds_its_data_however_few_servers_run_today() {
+    let cluster = "cluster = [{ name = 'lake', uses = 'hdfs', servers = 3 }]\n";
+    let lake = application("a", "cluster = 'lake'", ["8h", "4h"], "targets.logical = 'any'");
+    let estate = [REMOTE, LINK, cluster, &lake.replace("10 TB", "2 PB")].concat();
+    // 6 PB of replicas take 50 servers of 120 TB, beside three masters.
+    let (text, _) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    assert!(text.contains("standby of 53 servers"), "{text}");
+}
+
+#[test]
+fn a_link_is_bought_in_small_steps() {
+    let today = "today.backup = { site = 'remote', interval = '24h', retention = '14d', \
+                 immutable = true }";
+    let lake = application("a", "uses = 'hdfs'", ["14d", "48h"], today).replace("500 GB", "4.5 TB");
+    let estate = [REMOTE, &LINK.replace("2 Gbit/s", "200 Mbit/s"), &lake].concat();
+    // 4.5 TB a day are 0.417 Gbit/s, and 0.555 with the headroom and the link's overhead.
+    let (text, _) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    assert!(text.contains("A link of 0.6 Gbit/s"), "{text}");
+}
+
+#[test]
+fn a_loss_to_ransomware_does_not_hide_an_old_copy() {
+    let today = "targets.logical = { rto = '2d', rpo = '2d' }\n\
+                 today.standby = { site = 'remote', interval = '6 h' }";
+    let estate = [REMOTE, LINK, &application("a", "uses = 'hdfs'", ["4h", "1h"], today)].concat();
+    let (text, _) = plan(&Folder::new(), &estate, "--runs 1", 0);
+    assert!(text.contains("lost to ransomware") && text.contains("would lose"), "{text}");
 }

@@ -1,11 +1,11 @@
 //! Finds the assumptions on which a design turns, and the values at which it changes.
 //!
-//! Nothing here is simulated. A cheaper design is sought with slow operators and a dearer one with
-//! the medians, so that `hadr plan` is likely to give another design at the stated value.
+//! Nothing here is simulated. Targets apply to a high percentile, so the operators take twice their
+//! medians.
 
 use hadr_campaign::internal::seconds;
 
-use crate::arithmetic::from_seconds;
+use crate::arithmetic::{Deployment, from_seconds};
 use crate::choice::{Candidate, Choice};
 use crate::constraints::Evidence;
 use crate::estate::{Estate, SiteKind};
@@ -97,7 +97,7 @@ fn steps(unit: Unit, value: f64, is_upwards: bool) -> Vec<f64> {
 }
 
 /// The applications that `other` protects in another way. Bandwidths and intervals do not count.
-fn changed(plan: &Candidate, other: &Candidate) -> Vec<usize> {
+fn redesigned(plan: &Candidate, other: &Candidate) -> Vec<usize> {
     let design = |candidate: &Candidate, choice: &Choice| {
         let is_automatic =
             candidate.setup.is_automatic && choice.is_replicated() && !choice.is_kept;
@@ -114,19 +114,38 @@ struct Question<'a> {
     plan: &'a Candidate,
     assumption: &'a Assumption,
     is_easier: bool,
+    is_cautious: bool,
+    /// What the plan adds to today's cost, and at least 1.
+    added: u64,
 }
 
 impl Question<'_> {
+    /// The redesigned applications, or else those whose link changes the cost by a quarter.
+    fn changed(&self, other: &Candidate) -> Vec<usize> {
+        let (estate, plan) = (self.search.estate, self.plan);
+        let redesigned = redesigned(plan, other);
+        if !redesigned.is_empty() || other.annual_cost.abs_diff(plan.annual_cost) < self.added / 4 {
+            return redesigned;
+        }
+        let has_other_link = |at: &usize| {
+            let (application, choice) = (&estate.applications[*at], plan.choices[*at]);
+            let deployment = Deployment { estate, application, setup: &plan.setup, choice };
+            (1..estate.sites.len())
+                .any(|site| plan.links[site] != other.links[site] && deployment.uses_link(site))
+        };
+        (0..plan.choices.len()).filter(has_other_link).collect()
+    }
+
     /// The plan at another value, which may be none. `None` if the design stays the same.
     fn change_at(&self, value: f64) -> Option<Option<Candidate>> {
         let mut estate = self.search.estate.clone();
         (self.assumption.set)(&mut estate, value);
         let mut search = self.search.varied(&estate, Evidence::All);
-        search.is_cautious = self.is_easier;
+        search.is_cautious = self.is_cautious;
         let bound = if self.is_easier { self.plan.annual_cost } else { u64::MAX };
         match search.quick(Query::of(&estate.targets()), bound) {
             None => (!self.is_easier).then_some(None),
-            Some(other) => (!changed(self.plan, &other).is_empty()).then_some(Some(other)),
+            Some(other) => (!self.changed(&other).is_empty()).then_some(Some(other)),
         }
     }
 
@@ -137,7 +156,7 @@ impl Question<'_> {
         let value = get(estate)?;
         let steps = steps(*unit, value, *is_burden != self.is_easier);
         // Having no plan counts like having to buy this one again.
-        let added = self.plan.annual_cost.saturating_sub(today_cost).max(1);
+        let added = self.added;
         let difference = |other: &Option<Candidate>| {
             other.as_ref().map_or(added, |it| it.annual_cost.abs_diff(self.plan.annual_cost))
         };
@@ -150,7 +169,7 @@ impl Question<'_> {
         let other = large_change_at(changes_at)?;
 
         let distance = (changes_at / value).max(value / changes_at) - 1.0;
-        let names = other.iter().flat_map(|other| changed(self.plan, other));
+        let names = other.iter().flat_map(|other| self.changed(other));
         let found = DecidingAssumption {
             field,
             unit: *unit,
@@ -169,8 +188,19 @@ pub(crate) fn assumptions(
     plan: &Candidate,
     today_cost: u64,
 ) -> Vec<DecidingAssumption> {
+    // The runs may have confirmed a plan that the cautious arithmetic already rules out. Every
+    // higher value would then seem to change it, so those are judged by the medians.
+    let mut cautious = search.varied(search.estate, Evidence::All);
+    cautious.is_cautious = true;
+    let same = cautious.quick(Query::of(&search.estate.targets()), plan.annual_cost + 1);
+    let has_slack = same.is_some();
+
+    let added = plan.annual_cost.saturating_sub(today_cost).max(1);
     let questions = ASSUMPTIONS.iter().flat_map(|assumption| {
-        [true, false].map(|is_easier| Question { search, plan, assumption, is_easier })
+        [true, false].map(|is_easier| {
+            let is_cautious = is_easier || has_slack;
+            Question { search, plan, assumption, is_easier, is_cautious, added }
+        })
     });
     let mut found = Vec::from_iter(questions.filter_map(|question| question.answer(today_cost)));
     found.sort_by(|one, two| two.1.total_cmp(&one.1));

@@ -74,6 +74,8 @@ pub struct ApplicationToday {
     pub verdict: TargetVerdict,
     /// The worst, unless it meets its targets.
     pub shortfall: Option<Shortfall>,
+    /// If some disaster leaves no copy, the worst under the other disasters.
+    pub other_shortfall: Option<Shortfall>,
 }
 
 #[derive(Clone, Debug, Serialize)]

@@ -72,7 +72,10 @@ pub(crate) fn judge(
             },
         };
         let name = part.deployment.application.name.clone();
-        applications.push(ApplicationToday { name, verdict, shortfall });
+        // The loss of all data must not hide that another copy is too old or too slow.
+        let is_lost = matches!(shortfall, Some(Shortfall::Lost { .. }));
+        let other_shortfall = shortfall_of_copies(&finalist, part).filter(|_| is_lost);
+        applications.push(ApplicationToday { name, verdict, shortfall, other_shortfall });
     }
 
     Ok(Today {
@@ -85,11 +88,14 @@ pub(crate) fn judge(
 
 /// The worst way in which the arithmetic rules out one application's protection.
 pub(crate) fn computed_shortfall(finalist: &Finalist<'_>, part: &Part<'_>) -> Option<Shortfall> {
-    let deployment = &part.deployment;
-    if let Some(lost) = part.computed.iter().find(|computed| computed.route.is_none()) {
-        return Some(Shortfall::Lost { disaster: lost.disaster });
-    }
+    let lost = part.computed.iter().find(|computed| computed.route.is_none());
+    let lost = lost.map(|computed| Shortfall::Lost { disaster: computed.disaster });
+    lost.or_else(|| shortfall_of_copies(finalist, part))
+}
 
+/// The same, of the disasters that a copy survives.
+fn shortfall_of_copies(finalist: &Finalist<'_>, part: &Part<'_>) -> Option<Shortfall> {
+    let deployment = &part.deployment;
     let (sites, network) = (&deployment.estate.sites, &finalist.network);
     let is_too_slow = |site: &usize| {
         deployment.uses_link(*site)
@@ -100,7 +106,8 @@ pub(crate) fn computed_shortfall(finalist: &Finalist<'_>, part: &Part<'_>) -> Op
         return Some(Shortfall::SlowLink { site: sites[site].name.clone(), gbit_s });
     }
 
-    let figures = part.computed.iter().flat_map(|it| [(it, Measure::Rto), (it, Measure::Rpo)]);
+    let survived = part.computed.iter().filter(|computed| computed.route.is_some());
+    let figures = survived.flat_map(|it| [(it, Measure::Rto), (it, Measure::Rpo)]);
     let excesses = figures.filter_map(|(computed, measure)| {
         let excess = computed.figure(measure).saturating_sub(part.limit(computed, measure)?);
         (!excess.is_zero()).then_some((excess, computed, measure))

@@ -111,6 +111,7 @@ fn serde_attributes_preserve_error_locations() {
     assert!(!loses_locations("#[serde(default)] flatten"));
     let found = files(&["src", "crates"], "rs")
         .into_iter()
-        .filter(|source| loses_locations(&source.code()));
+        // A type that is only written has no input errors.
+        .filter(|source| source.code().contains("Deserialize") && loses_locations(&source.code()));
     assert_no_problems(&found.map(|source| source.path).collect::<Vec<_>>());
 }

@@ -73,7 +73,7 @@ fn capacity_tb(prices: &PriceList) -> f64 {
 }
 
 /// The data servers that an application needs in a site. If its cluster states how many run today,
-/// it has the same share of them as of the raw data.
+/// it has at least the same share of them as of the raw data.
 fn data_servers(deployment: &Deployment<'_>, site: usize, is_stretched: bool) -> f64 {
     let Deployment { estate, application, .. } = *deployment;
     let raw_tb =
@@ -86,9 +86,8 @@ fn data_servers(deployment: &Deployment<'_>, site: usize, is_stretched: bool) ->
     let all_tb: f64 =
         cluster.tenants.iter().map(|at| raw_tb(&estate.applications[*at], false)).sum();
     let share = stated as f64 * own_tb / all_tb;
-    // A provider's servers may have smaller disks than the user's own.
-    let has_other_disks = !std::ptr::eq(estate.prices_at(site), estate.prices_at(0));
-    if has_other_disks && !cluster.is_in_object_store { share.max(by_storage) } else { share }
+    // Today's servers may have larger disks than those of the price list.
+    if cluster.is_in_object_store { share } else { share.max(by_storage) }
 }
 
 /// The share of a full server's price that the compute capacity of a choice's standby takes.

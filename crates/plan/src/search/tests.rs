@@ -66,7 +66,8 @@ fn existing_application() -> impl Strategy<Value = String> {
         &[
             "",
             "today.backup = { site = 'main', interval = '24h', retention = '14d' }\n",
-            "today.backup = { site = 's600', interval = '1d', retention = '9d', immutable = true }\n",
+            "today.backup = { site = 's600', interval = '1d', \
+             retention = '9d', immutable = true }\n",
             "today.standby = { site = 's600', interval = '6h' }\n",
         ][..],
     );
@@ -199,7 +200,8 @@ proptest! {
         estate.options.synchronous_km = synchronous_km;
         let estate = feasible(estate);
         let plan = cheapest(&estate, &Constraints::default()).unwrap();
-        for part in Finalist::new(&estate, &plan, &estate.targets(), &Constraints::default()).parts {
+        let finalist = Finalist::new(&estate, &plan, &estate.targets(), &Constraints::default());
+        for part in finalist.parts {
             let Deployment { application, choice, .. } = part.deployment;
             let over = |site: usize| application.data_tb * 8_000.0 / (0.94 * plan.links[site]);
             let partner = plan.setup.partner.filter(|_| choice.is_stretched);
@@ -253,12 +255,15 @@ proptest! {
         prop_assert!(least_added_cost(&owned) <= before);
 
         let gbit_s = gbit_s + linked.sites[site].link.map_or(0.0, |link| link.gbit_s);
-        linked.sites[site].link = Some(ExistingLink { gbit_s, is_upgradable: true, is_assumed: false });
+        let link = ExistingLink { gbit_s, is_upgradable: true, is_assumed: false };
+        linked.sites[site].link = Some(link);
         prop_assert!(least_added_cost(&linked) <= before);
     }
 
     #[test]
-    fn bill_adds_up_and_keeps_what_exists(all in prop::collection::vec(existing_application(), 1..5)) {
+    fn bill_adds_up_and_keeps_what_exists(
+        all in prop::collection::vec(existing_application(), 1..5),
+    ) {
         let estate = feasible(estate(&[30, 600], &numbered(all)));
         let (plan, costs) = (cheapest(&estate, &Constraints::default()).unwrap(), costs(&estate));
         let bill = Bill::of(&estate, &costs, &plan, &estate.targets());
@@ -357,7 +362,8 @@ fn restores_where_it_is_fastest() {
 
 #[test]
 fn a_near_miss_buys_bandwidth_instead_of_another_design() {
-    let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"1TB\"\n\
+    // The daily change needs most of the link, so reserved servers at the far end save little.
+    let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"4TB\"\n\
                 rto = \"any\"\nrpo = \"48h\"\ntargets.logical.rto = \"124d\"\n";
     let mut estate = estate(&[600], &[(0, lake.to_owned())]);
     // The restore must be what sets the bandwidth.

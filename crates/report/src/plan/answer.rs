@@ -28,7 +28,10 @@ impl Wording {
     /// One sentence for the applications with the same shortfall, and then one for those without.
     pub(super) fn today(self, outcome: &Outcome) -> Vec<String> {
         let all = &outcome.today.applications;
-        let short = all.iter().filter_map(|it| Some((&it.name, it.shortfall.as_ref()?)));
+        let short = all.iter().flat_map(|application| {
+            let own = application.shortfall.iter().chain(&application.other_shortfall);
+            own.map(|shortfall| (&application.name, shortfall))
+        });
         let mut groups = group_by(short, |(_, shortfall)| self.shortfall("", shortfall, outcome));
         groups.sort_by_key(|group| !matches!(group[0].1, Shortfall::Lost { .. }));
         let mut sentences = Vec::from_iter(groups.iter().map(|group| {
@@ -103,6 +106,9 @@ impl Wording {
         if let Some(site) = &application.cold_site {
             let key = if application.rents_servers { "add-rented" } else { "add-reserved" };
             sentences.push(self.say(key, &[("site", site), ("count", &count)]));
+            if 1 < application.remote_tenants {
+                sentences.push(self.say("servers-shared", &[]));
+            }
         }
         if let Some(interval) = application.snapshot_interval_s {
             sentences.push(self.say("add-snapshots", &[("interval", &self.exact(interval))]));
@@ -164,14 +170,13 @@ impl Wording {
     fn backup_addition(self, backup: &BackupPlan) -> Option<String> {
         let key = match backup.change {
             Change::Kept => return None,
+            Change::Changed if backup.is_immutable => "change-immutable-backups",
             Change::Changed => "change-backups",
             Change::New if backup.is_immutable => "add-immutable-backups",
             Change::New => "add-backups",
         };
-        let kind = if backup.is_immutable { "immutable-backups" } else { "protection.backups" };
         let values = [
             ("site", &*backup.site),
-            ("kind", &self.say(kind, &[])),
             ("interval", &self.exact(backup.interval_s)),
             ("retention", &self.exact(backup.retention_s)),
         ];
