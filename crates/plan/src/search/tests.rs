@@ -363,7 +363,7 @@ fn restores_where_it_is_fastest() {
 #[test]
 fn a_near_miss_buys_bandwidth_instead_of_another_design() {
     // The daily change needs most of the link, so reserved servers at the far end save little.
-    let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"4TB\"\n\
+    let lake = "uses = \"hdfs\"\ndata = \"1PB\"\ndaily_change = \"5TB\"\n\
                 rto = \"any\"\nrpo = \"48h\"\ntargets.logical.rto = \"124d\"\n";
     let mut estate = estate(&[600], &[(0, lake.to_owned())]);
     // The restore must be what sets the bandwidth.
