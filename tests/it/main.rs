@@ -92,6 +92,7 @@ mod piped;
 mod plan;
 mod plan_existing;
 mod plan_page;
+mod plan_runbook;
 mod platform;
 mod predictor;
 mod progress;

@@ -12,6 +12,7 @@ use crate::choice::Resumption;
 use crate::conflicts::limit;
 use crate::cost::{ApplicationBill, Bill};
 use crate::design::System;
+use crate::design::{Setting, real_settings};
 use crate::estate::{Estate, ExistingBackup, Measure, SiteKind, Target};
 use crate::finalist::{Finalist, Part};
 use crate::links::{link_cost, shipping_price};
@@ -143,16 +144,19 @@ fn required_settings(answer: &Answer<'_>) -> Vec<RequiredSetting> {
     for Part { settings, deployment, .. } in &answer.finalist.parts {
         let own = deployment.estate.configuration_of(deployment.application);
         for setting in settings {
-            let (section, key, value) = (setting.section, &setting.key, &setting.value);
-            let entry = all.entry((section, key, value)).or_insert_with(|| RequiredSetting {
-                section,
-                key: key.clone(),
-                value: value.clone(),
-                applications: Vec::new(),
-                replaces_own: false,
-            });
-            entry.applications.push(deployment.application.name.clone());
-            entry.replaces_own |= own.differs_from(key, value);
+            let replaces_own = own.differs_from(&setting.key, &setting.value);
+            for Setting { section, key, value } in real_settings(setting) {
+                let identity = (section, key.clone(), value.clone());
+                let entry = all.entry(identity).or_insert_with(|| RequiredSetting {
+                    section,
+                    key,
+                    value,
+                    applications: Vec::new(),
+                    replaces_own: false,
+                });
+                entry.applications.push(deployment.application.name.clone());
+                entry.replaces_own |= replaces_own;
+            }
         }
     }
     all.into_values().collect()

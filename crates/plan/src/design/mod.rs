@@ -5,6 +5,7 @@
 
 mod config;
 mod procedure;
+mod real_keys;
 mod systems;
 mod topology;
 
@@ -15,6 +16,7 @@ use serde::Serialize;
 pub use self::config::Setting;
 pub(crate) use self::config::{required_settings, tuned_settings};
 pub(crate) use self::procedure::writes_data;
+pub(crate) use self::real_keys::real_settings;
 pub use self::systems::{System, Systems};
 
 /// Sites up to this distance apart are in one region.

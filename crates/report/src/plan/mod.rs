@@ -4,6 +4,7 @@ mod answer;
 mod cautions;
 pub mod ci;
 pub(crate) mod page;
+mod prerequisites;
 mod runbook;
 mod scenarios;
 pub mod text;

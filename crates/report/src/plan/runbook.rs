@@ -11,7 +11,7 @@ use hadr_plan::outcome::{
 use hadr_systems::notes::NoteKind;
 
 use super::wording::{PLAIN, number};
-use super::{Report, scenarios};
+use super::{Report, prerequisites, scenarios};
 use crate::compare::figures::{exact, figure, time};
 use crate::format::markdown::text;
 use crate::notes::sentence;
@@ -89,6 +89,11 @@ fn names<'a>(applications: impl IntoIterator<Item = &'a &'a ApplicationPlan>) ->
     Vec::from_iter(applications.into_iter().map(|it| text(&it.name))).join(", ")
 }
 
+fn uses_distcp(application: &ApplicationPlan) -> bool {
+    let is_copied = application.standby.as_ref().is_some_and(|it| !it.shares_object_store);
+    is_copied && application.systems.has(System::Hdfs)
+}
+
 fn assumed(duration: Seconds) -> String {
     format!("{} (assumed)", exact(duration))
 }
@@ -153,10 +158,15 @@ impl<'a> Runbook<'a> {
         );
         if plan.applications.iter().any(|it| it.partner_site.is_some()) {
             self.paragraph(
-                "Configure each site of a stretched cluster as one rack, so that both hold a \
-                 replica. One site accepts writes alone while the other is unreachable, so alert \
-                 on that.",
+                "One site of a stretched cluster accepts writes alone while the other is \
+                 unreachable, so alert on that.",
             );
+        }
+        let instructions = prerequisites::of(&plan.applications);
+        if !instructions.is_empty() {
+            self.paragraph("Set up the following. Words in capitals stand for your own names.");
+            let items = instructions.iter().map(|(text, all)| format!("- {}: {text}", names(all)));
+            self.paragraph(&Vec::from_iter(items).join("\n"));
         }
         for (site, link) in plan.sites.iter().filter_map(|it| Some((&it.name, it.link.as_ref()?))) {
             let way = if 0.0 < link.shipped_tb { "on disks" } else { "over the link" };
@@ -259,7 +269,7 @@ impl<'a> Runbook<'a> {
         let order = if has_hdfs { ": HDFS first, then those that use it" } else { "" };
         let restart = format!("Restart the clients once their cached names have expired{order}");
         steps.push((restart, assumed(self.assumptions.restart_clients_s)));
-        if applications.iter().flat_map(|it| &it.standby).any(|it| it.copy_interval_s.is_some()) {
+        if applications.iter().any(|it| uses_distcp(it)) {
             let reverse = "Stop the DistCp jobs into the new site. When the old site is back, give \
                            the opposite direction a full run";
             steps.push((reverse.to_owned(), "Not in the RTO".to_owned()));
@@ -377,11 +387,13 @@ impl<'a> Runbook<'a> {
             ));
         }
         if !others.is_empty() {
+            let has_database = others.iter().any(|it| it.systems.has(System::Metastore));
+            let database = if has_database { ", and have shut down its database" } else { "" };
             self.paragraph(&format!(
                 "For {}, **nothing stops the jobs in the isolated site.** As soon as you answer \
                  the page, call its staff, and have them close every server to the applications. \
-                 Promote nothing until they confirm that, and have shut down any database \
-                 there. If you cancel the failover, open the servers again.",
+                 Promote nothing until they confirm that{database}. If you cancel the failover, \
+                 open the servers again.",
                 names(&others)
             ));
         }
@@ -501,22 +513,27 @@ impl<'a> Runbook<'a> {
             "Up to {} over the link for an empty site (computed), unless disks are shipped",
             time(full_copy)
         );
-        let steps = [
-            (
-                "Keep the returned site fenced, and copy the data back while the applications run",
-                &*copy_back,
-            ),
-            ("Rebuild the first site's database, and make it the primary", "Minutes"),
+        let moved = self.those(|it| it.standby.is_some());
+        let database = ("Rebuild the first site's database, and make it the primary", "Minutes");
+        let resume = match moved.iter().any(|it| uses_distcp(it)) {
+            true => {
+                "Resume replication to the other site. `distcp -diff` refuses a modified target, \
+                 so give each DistCp job a full run and a new common snapshot first"
+            }
+            false => "Resume replication to the other site",
+        };
+        let copy = "Keep the returned site fenced, and copy the data back while the applications \
+                    run";
+        let mut steps = vec![(copy, &*copy_back)];
+        steps.extend(moved.iter().any(|it| it.systems.has(System::Metastore)).then_some(database));
+        steps.extend([
             ("Stop the writers", "Downtime starts"),
             ("Copy the rest, and verify it", "Minutes"),
             ("Redirect the users, and restart the clients", "Downtime ends"),
-            (
-                "Resume replication to the other site. `distcp -diff` refuses a modified target, \
-                 so give any DistCp job a full run and a new common snapshot first",
-                "Depends on the volume",
-            ),
-        ];
-        self.steps(steps.map(|(action, time)| (action.to_owned(), time.to_owned())).into());
+            (resume, "Depends on the volume"),
+        ]);
+        let steps = steps.into_iter().map(|(action, time)| (action.to_owned(), time.to_owned()));
+        self.steps(steps.collect());
     }
 
     fn drill(&mut self) {

@@ -47,8 +47,8 @@ function protectionTable(plan) {
       [local(application.build_text).map(part => make('div', part)), make('small', facts)],
     ];
   });
-  rows.push([[say('shared')], local(plan.shared_text).map(part => make('div', part))]);
-  return dataTable([say('application'), say('protection')], rows, '');
+  const shared = [say('shared'), local(plan.shared_text).map(part => make('div', part))];
+  return dataTable([say('application'), say('protection')], [...rows, shared], '');
 }
 
 /**
