@@ -84,6 +84,7 @@ impl Log {
         let is_deposed = !is_writer && replica.loaded < self.inherited;
         if let (Err(index), true) = (found, is_deposed && entry.position <= self.inherited) {
             self.surviving.insert(index, entry);
+            replica.holds = replica.holds.max(entry.position);
             return;
         }
         self.writer = Some(by);
