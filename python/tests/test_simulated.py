@@ -61,6 +61,85 @@ def test_turns_need_a_declared_rotation() -> None:
     assert run(DESIGN, source, *long, "config.external.hadr.external.rotation=true").returncode == 0
 
 
+CONTROLLER = """
+    import socket, time
+    from kazoo.client import KazooClient
+    from kazoo.exceptions import KazooException
+    import hadr
+    zk = KazooClient()
+    zk.start()
+"""
+TWO_LEADERS = "which both act as the leader"
+NO_TOKEN = "config.external.hadr.external.fencing-token=false"
+
+
+@pytest.mark.parametrize(
+    "marker", ['"/running/task-", sequence=True', '"/running/" + socket.gethostname()']
+)
+def test_task_markers_do_not_hide_two_leaders(marker: str) -> None:
+    source = f"""{CONTROLLER}
+    def lead():
+        while True:
+            try:
+                node = zk.create({marker}, ephemeral=True, makepath=True)
+                hadr.write()
+                zk.delete(node)
+            except KazooException:
+                pass
+            time.sleep(1)
+    zk.Election("/routes").run(lead)
+    """
+    cut = (
+        "fault=[{kind='network-partition',target='actor',from='zookeeper',for='12s',"
+        "on={tracepoint='external/write:decided'}}]"
+    )
+    result = run(DESIGN, source, NO_TOKEN, cut)
+    assert result.returncode == 1 and TWO_LEADERS in " ".join(result.stdout.split()), result.stdout
+    assert run(DESIGN, source, NO_TOKEN).returncode == 0
+    for declared in ["rotation=true", "max-overlap=5m"]:
+        setting = f"config.external.hadr.external.{declared}"
+        output = run(DESIGN, source, NO_TOKEN, cut, setting).stdout
+        assert "verdict" in output and TWO_LEADERS not in " ".join(output.split())
+
+
+def test_leaders_with_their_own_locks_need_no_fault() -> None:
+    source = f"""{CONTROLLER}
+    with zk.Lock("/routes/" + socket.gethostname()):
+        while True:
+            zk.create("/log/run-", sequence=True, makepath=True)
+            hadr.write()
+            time.sleep(1)
+    """
+    Path("script.py").write_text(textwrap.dedent(source))
+    with pytest.raises(AssertionError, match=TWO_LEADERS) as failure:
+        hadr.testing.fuzz("--restart-on-error", "script.py", runs=16, fencing_token=False)
+    assert "deposed" not in str(failure.value) and "needs: partition" not in str(failure.value)
+
+
+def test_a_lock_for_each_write_is_not_two_leaders() -> None:
+    source = f"""{CONTROLLER}
+    while True:
+        with zk.Lock("/job"):
+            hadr.write()
+        time.sleep(1)
+    """
+    result = run(DESIGN, source, NO_TOKEN)
+    assert result.returncode == 0 and "replaces the previous writer" in result.stdout
+
+
+def test_a_short_campaign_cuts_off_the_holder_of_a_bounded_job() -> None:
+    source = f"""{CONTROLLER}
+    while True:
+        with zk.Lock("/job"):
+            for _ in range(20):
+                hadr.write()
+                time.sleep(1)
+    """
+    Path("script.py").write_text(textwrap.dedent(source))
+    with pytest.raises(AssertionError, match="a deposed leader that kept running"):
+        hadr.testing.fuzz("--restart-on-error", "script.py", runs=64, fencing_token=False)
+
+
 def test_a_busy_loop_shows_its_stack_and_log() -> None:
     source = """
         import time

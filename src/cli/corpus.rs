@@ -93,11 +93,19 @@ pub(super) fn replay_all(
     if unexpected.is_empty() {
         return Ok(());
     }
-    print_stderr(&format!(
-        "{} of {} files did not give the expected result",
-        unexpected.len(),
-        read.len()
-    ));
+    let is_reproduced = |((_, scenario), result): &(&(_, Arc<Scenario>), &TestResult)| {
+        let found = scenario.finding.as_ref();
+        found.is_some_and(|finding| result.property.as_deref() == Some(&*finding.property))
+    };
+    let reproduced = read.iter().zip(&all).filter(is_reproduced).count();
+    for (count, what) in [
+        (reproduced, "reproduced their finding"),
+        (unexpected.len() - reproduced, "did not give the expected result"),
+    ] {
+        if 0 < count {
+            print_stderr(&format!("{count} of {} files {what}", read.len()));
+        }
+    }
     let all_inconclusive = unexpected.iter().all(|property| *property == TestResult::INCONCLUSIVE);
     Err(Failure::Status(if all_inconclusive { 3 } else { 1 }))
 }

@@ -24,10 +24,18 @@ const PARTITION: &str = "'network-partition',from=['zookeeper']";
 const REQUESTS: [(&str, u32); 4] = [("create", 6), ("delete", 3), ("setData", 2), ("multi", 2)];
 /// How many of the first requests after a start are interrupted by a pause or a crash.
 const INTERRUPTED_REQUESTS: u32 = 3;
+/// The writes at which a leader is cut off in turn. The first write after the warm-up always falls
+/// in the same part of a job, which may end before the session that holds its lock can expire.
+const LATER_WRITES: [u32; 16] = [2, 3, 4, 5, 6, 7, 8, 9, 11, 13, 16, 19, 23, 28, 34, 41];
 
 impl FuzzTarget {
+    /// Returns lists of schedules, in the order in which they run.
+    ///
     /// `messages` are the kinds that the design sends. Empty without an external program.
-    pub(super) fn aimed_schedules(&self, messages: &[String]) -> Result<Vec<Vec<Fault>>, Error> {
+    pub(super) fn aimed_schedules(
+        &self,
+        messages: &[String],
+    ) -> Result<Vec<Vec<Vec<Fault>>>, Error> {
         let scenario = self.read(&[])?;
         let processes = &scenario.topology.processes;
         let Some(program) = processes.iter().find(|it| it.built_by == EXTERNAL_ROLE) else {
@@ -85,9 +93,12 @@ impl FuzzTarget {
             let faults = ["'stop'", "'kill'"].map(|kind| at_actor(kind, &trigger));
             schedules.extend(faults.map(|fault| format!("{restart}{fault}")));
         }
-        schedules
-            .iter()
-            .map(|faults| Ok(self.read(&[format!("fault=[{faults}]")])?.faults))
-            .collect()
+        let mut later = Vec::new();
+        if has_resource(&scenario) && has_zookeeper && config.get(PERIODIC) {
+            let trigger = |nth: u32| format!("tracepoint='{WRITE_DECIDED}',nth={nth}");
+            later.extend(LATER_WRITES.map(|nth| at_actor(PARTITION, &trigger(nth))));
+        }
+        let read = |faults: &String| Ok(self.read(&[format!("fault=[{faults}]")])?.faults);
+        [schedules, later].iter().map(|list| list.iter().map(read).collect()).collect()
     }
 }

@@ -181,6 +181,7 @@ fn only_a_fencing_token_survives_the_fuzzer() {
     assert!(text.contains("split brain  not measured"), "{text}");
     assert!(text.contains("minimized to 1 fault") && text.contains("--no-token'"), "{text}");
     folder.expect(&format!("replay out {careless}"), 1, "is violated; digests match");
+    folder.expect(&format!("replay out {careless}"), 1, "files reproduced their finding");
     folder.expect(&format!("replay out --runs 8 {}", example("controller.py")), 0, "");
 }
 

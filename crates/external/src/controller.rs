@@ -218,7 +218,13 @@ impl Controller {
 
     fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Value> {
         let input = self.zookeeper.poll(&mut self.leadership, ctx);
-        input.or_else(|| self.namenodes.poll()).or_else(|| self.writer.as_mut()?.poll())
+        input.or_else(|| self.namenodes.poll()).or_else(|| {
+            let written = self.writer.as_mut()?.poll()?;
+            if written["outcome"] != "accepted" {
+                self.leadership.on_write_failed();
+            }
+            Some(written)
+        })
     }
 
     fn deliver(&mut self, mut input: Value, ctx: &mut Ctx<'_>) {

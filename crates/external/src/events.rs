@@ -35,7 +35,8 @@ pub(crate) const AUDIT_ENDED: EventSpec = EventSpec {
     headline: false,
 };
 
-// The checker of `log/fenced-copy` reads the next four (crates/oracle/src/writers/events.rs).
+// The checker of `log/fenced-copy` reads `SESSION` and the next four
+// (crates/oracle/src/writers/events.rs).
 /// The group's resource, whether there is a token, the permitted overlap in ms, and rotation.
 pub(crate) const POLICY: EventSpec = EventSpec {
     name: "external/policy",
@@ -48,7 +49,8 @@ pub(crate) const PAUSED: EventSpec = EventSpec {
     phrase: "resumed after a pause of up to {0} ms",
     headline: false,
 };
-/// The write's number, the start of its term in ns, and the term's zxid or 0.
+/// The write's number, the start of its term in ns, the term's zxid or 0, and whether the program
+/// has kept an ephemeral node since its previous write.
 pub(crate) const WRITE_DECIDED: EventSpec =
     EventSpec { name: "external/write-decided", phrase: "decided to write", headline: false };
 /// The writer, the write's number, whether it raises the token, and whether a pause held it.

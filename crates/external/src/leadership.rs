@@ -14,6 +14,17 @@ pub(crate) struct Term {
     pub(crate) since: SimTime,
     /// The state of ZooKeeper that the program knew then, unless it had later news without a zxid.
     pub(crate) zxid: Option<u64>,
+    /// Whether the program has held one ephemeral node since its previous write, and so may never
+    /// have left its earlier term, whatever news it has had.
+    pub(crate) keeps_node: bool,
+}
+
+/// An ephemeral node that the program has created and not deleted.
+#[derive(Clone, Copy, Debug)]
+struct HeldNode {
+    client: u32,
+    /// Whether the program held it at its last write.
+    is_used: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -35,6 +46,8 @@ pub(crate) struct Leadership {
     has_had_owner: bool,
     /// The hash of the last result of each read.
     results: OrdMap<u64, u64>,
+    /// By the hash of the path.
+    nodes: OrdMap<u64, HeldNode>,
 }
 
 impl Leadership {
@@ -45,7 +58,23 @@ impl Leadership {
     pub(crate) fn on_write(&mut self, has_token: bool) -> Term {
         self.has_written = true;
         let is_renewed = has_token && self.term.since < self.overwritten.since;
-        if is_renewed { self.overwritten } else { self.term }
+        let term = if is_renewed { self.overwritten } else { self.term };
+        let keeps_node = !self.is_declared() && self.nodes.values().any(|node| node.is_used);
+        self.nodes.values_mut().for_each(|node| node.is_used = true);
+        Term { keeps_node, ..term }
+    }
+
+    /// A write that is not accepted is a reason to step down, and so explains a change of leader.
+    pub(crate) fn on_write_failed(&mut self) {
+        self.nodes.values_mut().for_each(|node| node.is_used = false);
+    }
+
+    pub(crate) fn on_ephemeral_created(&mut self, client: u32, path: u64) {
+        self.nodes.insert(path, HeldNode { client, is_used: false });
+    }
+
+    pub(crate) fn on_deleted(&mut self, path: u64) {
+        self.nodes.remove(&path);
     }
 
     /// Call before the other methods for a reply from a server.
@@ -63,8 +92,12 @@ impl Leadership {
         }
     }
 
+    const fn term_from(&self, now: SimTime) -> Term {
+        Term { since: now, zxid: self.zxid, keeps_node: false }
+    }
+
     const fn begin_term(&mut self, now: SimTime) {
-        (self.term, self.has_written) = (Term { since: now, zxid: self.zxid }, false);
+        (self.term, self.has_written) = (self.term_from(now), false);
     }
 
     pub(crate) const fn is_declared(&self) -> bool {
@@ -86,7 +119,7 @@ impl Leadership {
 
     pub(crate) fn on_overwritten(&mut self, now: SimTime) {
         if !self.is_declared() && !self.has_ended() {
-            self.overwritten = Term { since: now, zxid: self.zxid };
+            self.overwritten = self.term_from(now);
         }
     }
 
@@ -104,6 +137,7 @@ impl Leadership {
 
     pub(crate) fn on_session_ended(&mut self, client: u32) {
         self.owners.remove(&client);
+        self.nodes.retain(|_, node| node.client != client);
     }
 
     pub(crate) const fn on_claimed(&mut self, now: SimTime) {

@@ -76,7 +76,8 @@ impl Writer {
         // A write may arrive after a restart, and must not be taken for one of the new process.
         let number = u64::from(ctx.starts()) << 32 | self.writes;
         self.pending.insert(number, Pending { call, decided: true_time(ctx), deadline: None });
-        note(WRITE_DECIDED, [number, term.since.as_nanos(), term.zxid.unwrap_or(0)], ctx);
+        let Term { since, zxid, keeps_node } = term;
+        note(WRITE_DECIDED, [number, since.as_nanos(), zxid.unwrap_or(0), keeps_node.into()], ctx);
         ctx.arm(SEND_DELAY, Tag::with(SEND, number));
         ctx.tracepoint(DECIDED.tracepoint());
     }

@@ -12,13 +12,14 @@ use super::triage::Triage;
 use super::{AbortedRun, Branch, FORKS, FuzzReport, Search};
 use crate::pool::Pool;
 
-/// Like [`Search::run_triaged`], but the first runs have the schedules `aimed`.
+/// Like [`Search::run_triaged`], but the first runs have the schedules `aimed`. Each list in it
+/// begins a new branch, so that a later list does not change the runs of an earlier one.
 ///
 /// # Errors
 /// Returns the first run that panicked.
 pub fn run_aimed(
     search: &Search<'_>,
-    aimed: &[Vec<Fault>],
+    aimed: &[Vec<Vec<Fault>>],
     triage: &Triage<'_>,
     pool: &Pool<'_>,
 ) -> Result<(FuzzReport, Causes), AbortedRun> {
@@ -26,17 +27,20 @@ pub fn run_aimed(
 }
 
 impl Search<'_> {
-    /// The branch with this ordinal, if it consists of aimed schedules. Variations fill the last.
+    /// The branch with this ordinal, if it consists of aimed schedules. Variations fill the last
+    /// branch of each list.
     pub(super) fn aimed_branch(
         &self,
-        aimed: &[Vec<Fault>],
+        aimed: &[Vec<Vec<Fault>>],
         fault_space: &FaultSpace,
         ordinal: u64,
     ) -> Option<Branch> {
         let size = usize::try_from(FORKS).ok()?;
-        let plans = aimed.chunks(size).nth(usize::try_from(ordinal).ok()?)?;
+        let mut branches =
+            aimed.iter().flat_map(|list| list.chunks(size).map(move |plans| (list, plans)));
+        let (list, plans) = branches.nth(usize::try_from(ordinal).ok()?)?;
         let mut generator = PlanGenerator::new(fault_space, self.root, ordinal);
-        let variations = aimed.iter().cycle().map(|it| generator.mutated(it, SimDuration::ZERO));
+        let variations = list.iter().cycle().map(|it| generator.mutated(it, SimDuration::ZERO));
         let forks = plans.iter().cloned().chain(variations).take(size).collect();
         Some(Branch { seed: self.root.wrapping_add(ordinal), plan: Vec::new(), forks })
     }

@@ -253,7 +253,7 @@ impl Search<'_> {
 
     fn run_from(
         &self,
-        aimed: &[Vec<Fault>],
+        aimed: &[Vec<Vec<Fault>>],
         triage: Option<&Triage<'_>>,
         pool: &Pool<'_>,
     ) -> Result<(FuzzReport, Causes), AbortedRun> {

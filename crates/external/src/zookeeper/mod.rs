@@ -16,7 +16,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::internal::true_time;
-use hadr_zookeeper::api::{WatchKind, ZkError, ZkResult};
+use hadr_zookeeper::api::{WatchKind, ZkAnswer, ZkError, ZkResult};
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use serde_json::{Value, json};
 
@@ -308,6 +308,7 @@ impl Sessions {
         if !matches!(result, Err(ZkError::ConnectionLoss | ZkError::SessionExpired)) {
             leadership.on_reply(*zxid);
         }
+        track_nodes(number, &request, result, leadership);
         match (purpose, result) {
             (Purpose::Contest, Ok(_)) => leadership.on_news(true_time(ctx)),
             (Purpose::Overwrite, Ok(_)) => leadership.on_overwritten(true_time(ctx)),
@@ -319,6 +320,23 @@ impl Sessions {
         }
         (input["input"], input["id"]) = (json!("zk-reply"), json!(id));
         input
+    }
+}
+
+/// Tells `leadership` which ephemeral nodes the program certainly holds.
+fn track_nodes(client: u32, request: &Request, result: &ZkResult, leadership: &mut Leadership) {
+    for operation in request.operations() {
+        match (operation, result) {
+            (Request::Create { ephemeral: true, .. }, Ok(ZkAnswer::Created(path))) => {
+                leadership.on_ephemeral_created(client, hash(path.as_bytes()));
+            }
+            (Request::Create { ephemeral: true, sequential: false, path, .. }, Ok(_)) => {
+                leadership.on_ephemeral_created(client, hash(path.as_bytes()));
+            }
+            // A delete may have succeeded although its reply is an error.
+            (Request::Delete { path, .. }, _) => leadership.on_deleted(hash(path.as_bytes())),
+            _ => {}
+        }
     }
 }
 

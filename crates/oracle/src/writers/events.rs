@@ -9,6 +9,7 @@ use hadr_core::history::{EventName, HistoryEvent, ResourceName};
 use super::terms::TermStart;
 
 pub(super) const POLICY: EventName = EventName::named("external/policy");
+pub(super) const SESSION: EventName = EventName::named("external/session");
 pub(super) const PAUSED: EventName = EventName::named("external/paused");
 pub(super) const DECIDED: EventName = EventName::named("external/write-decided");
 pub(super) const APPLIED: EventName = EventName::named("external/write-applied");
@@ -34,8 +35,11 @@ pub(crate) enum WriterEvent {
     Policy(Policy),
     /// From a program, when it resumes.
     Paused { length: SimDuration, session_timeout: SimDuration },
-    /// From a program.
-    Decided { number: u64, term: TermStart },
+    /// From a program, when one of its ZooKeeper sessions changes its state.
+    Session,
+    /// From a program. `keeps_node` means that it records no terms, and has held one ephemeral node
+    /// since its previous write.
+    Decided { number: u64, term: TermStart, keeps_node: bool },
     /// From the resource, or from the program if the write is local.
     Applied { writer: ProcessId, number: u64, raises_token: bool, was_held: bool },
 }
@@ -55,9 +59,11 @@ impl WriterEvent {
                 length: SimDuration::from_millis(first),
                 session_timeout: SimDuration::from_millis(second),
             },
+            SESSION => WriterEvent::Session,
             DECIDED => {
                 let (at, zxid) = (SimTime::from_nanos(second), (third != 0).then_some(third));
-                WriterEvent::Decided { number: first, term: TermStart { at, zxid } }
+                let term = TermStart { at, zxid };
+                WriterEvent::Decided { number: first, term, keeps_node: fourth != 0 }
             }
             APPLIED => WriterEvent::Applied {
                 writer: ProcessId(first.try_into().ok()?),

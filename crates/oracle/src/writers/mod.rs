@@ -8,6 +8,7 @@ pub(crate) mod events;
 mod terms;
 #[cfg(test)]
 mod tests;
+mod turns;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
@@ -17,6 +18,7 @@ use hadr_core::history::{HistoryEvent, ResourceName, kind};
 
 use self::events::{Policy, WriterEvent};
 use self::terms::{Takeover, TermStart, Terms};
+use self::turns::Turns;
 use crate::log::fenced_copy::PROPERTY;
 use crate::{Checker, Evidence, Findings, Property, Violation};
 
@@ -44,6 +46,7 @@ struct Pause {
 struct Decision {
     at: SimTime,
     term: TermStart,
+    keeps_node: bool,
     last_pause: Option<Pause>,
 }
 
@@ -57,6 +60,7 @@ struct Program {
 pub(crate) struct Writers {
     programs: OrdMap<ProcessId, Program>,
     groups: OrdMap<ResourceName, Terms>,
+    turns: OrdMap<ResourceName, Turns>,
     /// The writes that have not been applied, by writer and number.
     in_flight: OrdMap<(ProcessId, u64), Decision>,
     /// The first violation of each cause that does not end the run.
@@ -131,7 +135,41 @@ fn message(cause: Cause, [store, writer, successor]: [&str; 3]) -> String {
     )
 }
 
+/// What has accepted the write that `entry` reports.
+fn store<'a>(entry: &Stamped, writer: ProcessId, findings: &'a Findings) -> &'a str {
+    if entry.by == writer { "a local store" } else { findings.process(entry.by) }
+}
+
 impl Writers {
+    fn on_disturbed(&mut self, program: ProcessId) {
+        if let Some(program) = self.programs.get(&program) {
+            self.turns.entry(program.policy.group).or_default().on_disturbed();
+        }
+    }
+
+    fn on_two_leaders(
+        &mut self,
+        entry: &Stamped,
+        writer: ProcessId,
+        rival: Takeover,
+        findings: &mut Findings,
+    ) {
+        if self.running.is_some() {
+            return;
+        }
+        self.running = Some((writer, rival.at));
+        let store = store(entry, writer, findings);
+        let (writer, other) = (findings.process(writer), findings.process(rival.by));
+        let claim = format!(
+            "{store} kept accepting writes from {writer} and {other}, which both act as the \
+             leader; they alternated while {writer} kept an ephemeral node, and no program \
+             paused, restarted or lost its connection; if the programs take turns, set \
+             hadr.external.rotation = true"
+        );
+        let events = vec![rival.event, entry.event];
+        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
+    }
+
     fn on_stale_write(
         &mut self,
         entry: &Stamped,
@@ -139,7 +177,7 @@ impl Writers {
         takeover: Takeover,
         findings: &mut Findings,
     ) {
-        let store = if entry.by == writer { "a local store" } else { findings.process(entry.by) };
+        let store = store(entry, writer, findings);
         let claim =
             message(cause, [store, findings.process(writer), findings.process(takeover.by)]);
         let (property, events) = (PROPERTY.name, vec![takeover.event, entry.event]);
@@ -169,15 +207,18 @@ impl Checker for Writers {
         match event {
             WriterEvent::Policy(policy) => {
                 self.programs.insert(entry.by, Program { policy, last_pause: None });
+                self.on_disturbed(entry.by);
             }
             WriterEvent::Paused { length, session_timeout } => {
                 if let Some(program) = self.programs.get_mut(&entry.by) {
                     program.on_resumed(Pause { ended: entry.at, length, session_timeout });
                 }
+                self.on_disturbed(entry.by);
             }
-            WriterEvent::Decided { number, term } => {
+            WriterEvent::Session => self.on_disturbed(entry.by),
+            WriterEvent::Decided { number, term, keeps_node } => {
                 let last_pause = self.programs.get(&entry.by).and_then(|it| it.last_pause);
-                let decision = Decision { at: entry.at, term, last_pause };
+                let decision = Decision { at: entry.at, term, keeps_node, last_pause };
                 self.in_flight.insert((entry.by, number), decision);
             }
             WriterEvent::Applied { writer, number, raises_token, was_held } => {
@@ -187,6 +228,11 @@ impl Checker for Writers {
                 let terms = self.groups.entry(policy.group).or_default();
                 let Some(takeover) = terms.on_write(write, decision.term, raises_token) else {
                     self.stale_writes.remove(&writer);
+                    let keeps_node = decision.keeps_node && !policy.rotates;
+                    let turns = self.turns.entry(policy.group).or_default();
+                    if let Some(rival) = turns.on_write(write, keeps_node, policy.overlap_max) {
+                        self.on_two_leaders(entry, writer, rival, findings);
+                    }
                     return;
                 };
                 self.stale_writes.insert(writer, entry.at);
@@ -200,7 +246,9 @@ impl Checker for Writers {
     }
 
     fn awaits(&self, now: SimTime) -> Option<&'static Property> {
-        let is_recent = self.stale_writes.values().any(|last| now < *last + OBSERVATION);
+        let returns = self.turns.values().filter_map(|turns| turns.last_return);
+        let mut suspects = self.stale_writes.values().copied().chain(returns);
+        let is_recent = suspects.any(|last| now < last + OBSERVATION);
         (is_recent && self.running.is_none()).then_some(&PROPERTY)
     }
 
