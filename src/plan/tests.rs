@@ -34,7 +34,7 @@ fn pruning_agrees_with_simulating_every_option() {
     let sampling = Sampling { confidence, max_runs: Some(20), ..Sampling::default() };
     let mut costs = Vec::new();
     for (rto, rpo) in
-        [("any", "any"), ("40d", "2d"), ("3d", "2d"), ("6h", "1m"), ("47m", "1m"), ("6h", "0")]
+        [("any", "any"), ("50d", "2d"), ("3d", "2d"), ("6h", "1m"), ("47m", "1m"), ("6h", "0")]
     {
         let text = format!(
             "synchronous_distance = \"600km\"\n\

@@ -74,10 +74,12 @@ fn run_page(path: &Path) -> Vec<String> {
 fn readme_commands_work_and_the_answers_fit_one_screen() {
     let outputs = run_page(Path::new("README.md"));
     let plan = ["Your targets can be met for", "billing", "Recovery time", "would save"];
+    let plan = [&plan[..], &["The report, the runbook and the scenarios are in"]].concat();
     let overview = ["No targets are set", "RTO", "RPO", "brain", "a year", "each step up"];
-    for parts in [&plan[..], &overview] {
+    let overview = [&overview[..], &["report.html"]].concat();
+    for parts in [plan, overview] {
         let screen = outputs.iter().find(|output| output.contains(parts[0])).expect(parts[0]);
-        for part in parts.iter().chain(&["report.html"]) {
+        for part in parts {
             assert!(screen.contains(part), "{part} is missing:\n{screen}");
         }
         assert!(screen.lines().count() <= 40, "{screen}");
@@ -90,8 +92,8 @@ fn readme_commands_work_and_the_answers_fit_one_screen() {
 fn guide_commands_work() {
     for guide in std::fs::read_dir("docs/guides").unwrap() {
         let path = guide.unwrap().path();
-        // Its commands need Maven and a JDK, so java/check runs them.
-        if !path.ends_with("fuzz-java-code.md") {
+        // Their commands install other software, so java/check and `.ci/long patroni` run them.
+        if !["fuzz-java-code.md", "fuzz-patroni.md"].iter().any(|name| path.ends_with(name)) {
             run_page(&path);
         }
     }

@@ -31,7 +31,7 @@ data = "200 TB"
 daily_change = "1 TB"
 rto = "1h"
 rpo = "1h"
-targets = { site = "any", region = "any", logical = "any" }
+targets = { site = "any", region = "any", partition = "any", logical = "any" }
 "#;
 
 /// Defines `all(selector)`, and `edit(change)`, which changes the data and renders it again.
@@ -46,7 +46,7 @@ fn page(estate: &str, language: &str, status: i32) -> String {
     let folder = Folder::new();
     folder.file("estate.toml", estate);
     let line = format!("plan estate.toml --runs 2 --out out --lang {language}");
-    folder.expect(&line, status, "report.html");
+    folder.expect(&line, status, "The report");
     folder.read("out/report.html")
 }
 
