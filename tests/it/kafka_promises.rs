@@ -29,7 +29,13 @@ fn retry_at_the_next_leader_writes_nothing_twice() {
     let faults = "fault=[{kind='message-lost',target='broker1',message='Kafka.Produce',\
                           part='reply',nth=1,at='0s'},
                          {kind='kill',target='broker1',at='2s',for='1m'}]";
-    run_without_violation("kafka/isr-collapse", &[faults]);
+    // With the default backoff, the retry would still reach the old leader.
+    let sets = [
+        faults,
+        "config.kafka-client.retry.backoff.ms=5000",
+        "config.kafka-client.retry.backoff.max.ms=5000",
+    ];
+    run_without_violation("kafka/isr-collapse", &sets);
 }
 
 /// The leader has records that it will truncate, and its consumer still reaches it.

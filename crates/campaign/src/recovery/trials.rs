@@ -267,10 +267,10 @@ impl<'a> Trials<'a> {
         let Some(repaired) = repaired.flatten().filter(|_| open.len() < open_before) else {
             return;
         };
-        if mutation!("recovery/forced-start-hides-loss", remedy.forces.is_some(), false) {
-            record_losses(record, &repaired, remedy.replaces_hardware);
-        } else {
+        if remedy.forces.is_none() {
             self.complete_audits(record, &repaired, remedy);
+        } else if mutation!("recovery/forced-start-hides-loss", true, false) {
+            record_losses(record, &repaired, remedy.replaces_hardware);
         }
     }
 
