@@ -2,12 +2,12 @@ import js from '@eslint/js';
 
 export default [
   // Scripts from before these checks are exempt.
-  { ignores: ['crates/report/src/{run,compare}/page/*.js', 'crates/report/src/frame/words.js'] },
+  { ignores: ['crates/output/report/src/{run,compare}/page/*.js', 'crates/output/report/src/frame/words.js'] },
   { ignores: ['target/', 'reports/'] },
   js.configs.recommended,
   {
     // A page's scripts are concatenated and share one scope. `tsc` reports undefined names.
-    files: ['crates/report/src/**/*.js'],
+    files: ['crates/output/report/src/**/*.js'],
     languageOptions: { sourceType: 'script' },
     rules: { 'no-undef': 'off', 'no-unused-vars': ['error', { vars: 'local' }], eqeqeq: 'error' },
   },

@@ -50,7 +50,7 @@ fn simulated(more: &[&str]) -> Vec<ClientOutcome> {
 #[test]
 fn lost_connection_matches_real_metastore() {
     const COMMIT: usize = 55;
-    let lines = include_str!("../../crates/hms/data/cut-statements.tsv").lines();
+    let lines = include_str!("../../crates/models/hms/data/cut-statements.tsv").lines();
     let seen = |(line, nth): (&str, usize)| match Vec::from_iter(line.split('\t'))[3..5] {
         ["ok", "ok"] => ClientOutcome::Nothing,
         // The table was created, but the script had also dropped a connection of the second pool.
@@ -109,7 +109,7 @@ fn response_gap_ms(sets: &[&str]) -> u64 {
 fn database_round_trips_match_real_metastore() {
     /// Three statements for the notification event, and one connection test per pool.
     const EXTRA_ROUND_TRIPS: u64 = 5;
-    let lines = include_str!("../../crates/hms/data/cut-statements.tsv").lines();
+    let lines = include_str!("../../crates/models/hms/data/cut-statements.tsv").lines();
     let real = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
     let [near, far] = [50, 100].map(|ms| {
         let fault = format!(

@@ -71,7 +71,7 @@ fn build(tests: &BTreeSet<&str>) -> Vec<Executable> {
             continue;
         }
         match Vec::from_iter(source.path.split('/'))[..] {
-            ["crates", name, ..] => selection.extend([format!("-phadr-{name}"), "--lib".into()]),
+            ["crates", _, name, ..] => selection.extend([format!("-phadr-{name}"), "--lib".into()]),
             ["src", ..] => selection.extend(["-phadr".into(), "--lib".into()]),
             _ => selection.extend(["-phadr".into(), "--test=it".into()]),
         }

@@ -39,7 +39,7 @@ fn objection(path: &[&str]) -> Option<&'static str> {
 fn leaks(source: &Source) -> Vec<String> {
     let file = &source.path;
     let place = Vec::from_iter(file.split('/'));
-    if matches!(place[..], ["crates", _, "src", "internal" | "internal.rs", ..]) {
+    if matches!(place[..], ["crates", _, _, "src", "internal" | "internal.rs", ..]) {
         return Vec::new();
     }
 
@@ -53,7 +53,7 @@ fn leaks(source: &Source) -> Vec<String> {
     }
 
     let has_internal = code.contains("pub mod internal;") || code.contains("pub mod internal {");
-    if has_internal && !matches!(place[..], ["crates", _, "src", "lib.rs"]) {
+    if has_internal && !matches!(place[..], ["crates", _, _, "src", "lib.rs"]) {
         problems.push(format!("{file}: `pub mod internal` belongs in crates/NAME/src/lib.rs"));
     }
     problems
@@ -77,10 +77,10 @@ fn each_form_of_leak_is_found() {
         ("src/lib.rs", "pub mod internal;", 1),
         ("src/lib.rs", "pub use hadr_hdfs::{api::*, keys::{self, *}};", 0),
         ("src/lib.rs", "pub(crate) use hadr_hdfs::internal; // pub use hadr_hdfs::*;", 0),
-        ("crates/hdfs/src/api/mod.rs", "pub use crate::internal::probe;", 1),
-        ("crates/hdfs/src/api/mod.rs", "pub mod internal {}", 1),
-        ("crates/hdfs/src/lib.rs", "pub mod internal;", 0),
-        ("crates/hdfs/src/internal.rs", "pub use hadr_core::internal::probe;", 0),
+        ("crates/models/hdfs/src/api/mod.rs", "pub use crate::internal::probe;", 1),
+        ("crates/models/hdfs/src/api/mod.rs", "pub mod internal {}", 1),
+        ("crates/models/hdfs/src/lib.rs", "pub mod internal;", 0),
+        ("crates/models/hdfs/src/internal.rs", "pub use hadr_core::internal::probe;", 0),
     ] {
         let found = leaks(&Source { path: path.to_owned(), text: text.to_owned() });
         assert_eq!(found.len(), expected, "{text}: {found:?}");

@@ -10,7 +10,7 @@ use super::{assert_no_problems, file, files};
 
 #[test]
 fn every_property_is_tested() {
-    let oracle = files(&["crates/oracle"], "rs");
+    let oracle = files(&["crates/engine/oracle"], "rs");
     let mut problems = Vec::new();
     for property in PROPERTIES {
         let row = format!("name: \"{}\"", property.name);
@@ -32,13 +32,13 @@ fn every_property_is_tested() {
 
 #[test]
 fn every_bug_has_a_report_history() {
-    let reports = files(&["crates/oracle/src/bug_report_tests"], "rs");
+    let reports = files(&["crates/engine/oracle/src/bug_report_tests"], "rs");
     let mut problems = Vec::new();
     for bug in Registry::builtin().bugs() {
         let quoted = format!("\"{}\"", bug.name);
         let is_covered = reports.iter().any(|source| source.text.contains(&quoted));
         if !is_covered {
-            problems.push(format!("crates/oracle/src/bug_report_tests: {} has none", bug.name));
+            problems.push(format!("crates/engine/oracle/src/bug_report_tests: {} has none", bug.name));
         }
     }
     assert_no_problems(&problems);

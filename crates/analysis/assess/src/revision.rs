@@ -1,0 +1,170 @@
+//! Applies changes to a copy of the cluster in the way that the user will: by pasting fragments.
+
+use std::collections::BTreeSet;
+
+use hadr_check::{CheckReport, Rule, Severity};
+use hadr_import::internal::Paste;
+use hadr_scenario::Scenario;
+
+use super::changes::{Change, Edit, overrides, without_overridden};
+use super::cluster::Cluster;
+use super::containers;
+use super::fragments::fragments;
+use super::rollout::Rollout;
+use crate::inspection::Inspection;
+
+/// The cluster after some changes.
+pub(crate) struct Revision {
+    pub(crate) inspection: Inspection,
+    /// The design to which the standard failures are applied.
+    pub(crate) scenario: Scenario,
+}
+
+impl Revision {
+    /// `None` if the changed files are invalid, describe other hosts, or cannot take an edit.
+    pub(crate) fn of(cluster: &Cluster<'_>, changes: &[Change]) -> Option<Revision> {
+        let (old, changes) = (cluster.inspection, without_overridden(changes.to_vec()));
+        let edits = || changes.iter().flat_map(|change| &change.edits);
+        let inspection = if let Some(import) = &old.source.import {
+            edits().all(|edit| containers::is_possible(import, edit)).then_some(())?;
+            let written = fragments(&changes, &Rollout::default(), &[], Some(import));
+            let pastes = written.iter().map(|one| Paste { file: one.file, text: &one.text });
+            // A `--set` stands for a line of the files, which the fragment replaces.
+            let mut sets = old.source.sets.clone();
+            sets.retain(|set| !edits().any(|edit| is_set_by(edit, set)));
+            old.revised(&Vec::from_iter(pastes), sets)
+        } else {
+            old.revised(&[], [old.source.sets.clone(), overrides(&changes)].concat())
+        };
+        let inspection = inspection.ok()?;
+        let scenario = cluster.changed(&inspection).ok()?.scenario().ok()?;
+        let is_faithful = server_hosts(&old.scenario) == server_hosts(&inspection.scenario)
+            && edits().all(|edit| takes_effect(edit, old, &inspection));
+        is_faithful.then_some(Revision { inspection, scenario })
+    }
+
+    /// The warnings and critical findings that `before` does not have.
+    pub(crate) fn added_risks(&self, before: &CheckReport) -> Vec<&'static Rule> {
+        let mut known = BTreeSet::from_iter(before.findings.iter().map(|finding| finding.rule.id));
+        let rules = self.inspection.report.findings.iter().map(|finding| finding.rule);
+        rules.filter(|rule| rule.severity != Severity::Note && known.insert(rule.id)).collect()
+    }
+}
+
+fn is_set_by(edit: &Edit, set: &str) -> bool {
+    let key = set.split_once('=').and_then(|(path, _)| path.splitn(3, '.').nth(2));
+    key.is_some_and(|key| [&edit.key, &edit.name].iter().any(|own| *own == key.trim_matches('"')))
+}
+
+fn server_hosts(scenario: &Scenario) -> BTreeSet<&str> {
+    let servers = scenario.topology.processes.iter().filter(|process| process.load.is_none());
+    servers.map(|server| &*scenario.topology.hosts[server.host].name).collect()
+}
+
+/// A definition that the fragment does not replace, such as a variable, may override the edit.
+fn takes_effect(edit: &Edit, old: &Inspection, new: &Inspection) -> bool {
+    let values = |inspection: &Inspection| {
+        let settings = &inspection.scenario.settings;
+        let layers = settings.families.values().chain(settings.overrides.values());
+        Vec::from_iter(layers.filter_map(|layer| layer.keys.get(&edit.name).cloned()))
+    };
+    let is_written = new.source.import.as_ref().is_none_or(|import| {
+        let mut settings = import.imported.said.iter().filter(|setting| setting.counts);
+        settings.any(|setting| setting.name == edit.key && setting.value == edit.to)
+    });
+    // The importer may convert the value, for example to another unit.
+    is_written || values(old) != values(new)
+}
+
+#[cfg(test)]
+mod tests {
+    use hadr_core::model::Registry;
+    use hadr_import::{FolderReader, Inputs, import_paths};
+    use hadr_scenario::{FileReader, Vocabulary};
+    use hadr_systems::IMPORTERS;
+
+    use super::*;
+    use crate::changes::{candidates, edit};
+    use crate::config_files::{FILES, SCENARIO};
+    use crate::inspection::{IMPORTED, Source};
+
+    struct Disk;
+
+    impl FileReader for Disk {
+        fn read(&self, path: &str) -> Result<Vec<u8>, String> {
+            std::fs::read(path).map_err(|error| error.to_string())
+        }
+    }
+
+    impl FolderReader for Disk {
+        fn files_below(&self, _path: &str) -> Result<Option<Vec<(String, u64)>>, String> {
+            Ok(None)
+        }
+    }
+
+    const FILES_OF_EVERY_KIND: [(&str, &str); 11] = [
+        ("core-site.xml", include_str!("../../../../scenarios/example/core-site.xml")),
+        ("hdfs-site.xml", include_str!("../../../../scenarios/example/hdfs-site.xml")),
+        ("zoo.cfg", include_str!("../../../../scenarios/example/zoo.cfg")),
+        (
+            "hadoop.env",
+            "CORE-SITE.XML_ipc.client.connect.timeout=30000\n\
+             CORE-SITE.XML_hadoop.security.authentication=kerberos",
+        ),
+        ("yarn-site.xml", "yarn.resourcemanager.hostname=master1"),
+        ("hbase-site.xml", "hbase.cluster.distributed=true"),
+        ("hive-site.xml", "hive.metastore.uris=thrift://master1:9083"),
+        ("impala.flags", "--state_store_host=master1\n--statestore_max_missed_heartbeats=20"),
+        ("krb5.conf", "[libdefaults]\ndefault_realm=X\nkdc_timeout=9000\n[realms]\nX={\nkdc=k\n}"),
+        ("server.properties", "broker.id=1\nzookeeper.connect=master1,master2,master3"),
+        ("elasticsearch.yml", "cluster:\n  name: a\n  publish:\n    timeout: 1m\nnode.name: s1"),
+    ];
+
+    /// A candidate that cannot be pasted is dropped, so no other test would notice it.
+    #[test]
+    fn every_kind_of_file_takes_its_fragment() {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in FILES_OF_EVERY_KIND {
+            let text = match text.split_once('=') {
+                Some((key, value)) if name.ends_with(".xml") && !text.contains('<') => format!(
+                    "<configuration><property name='{key}' value='{value}'/></configuration>"
+                ),
+                _ => text.to_string(),
+            };
+            std::fs::write(folder.path().join(name), text).unwrap();
+        }
+        let paths =
+            FILES_OF_EVERY_KIND.map(|(name, _)| folder.path().join(name).display().to_string());
+        let registry = Registry::builtin();
+        let vocabulary = Vocabulary::of(&registry);
+        let import = import_paths(IMPORTERS, &paths, &Inputs::default(), &Disk, &vocabulary);
+        let source = Source {
+            path: IMPORTED.to_owned(),
+            import: Some(import.unwrap()),
+            sets: Vec::new(),
+            vocabulary,
+            files: &Disk,
+        };
+        let inspection = Inspection::of(source).unwrap();
+        let cluster = Cluster::new(&inspection, &registry).unwrap();
+        let design = cluster.design();
+
+        let mut changes = candidates(&design, &inspection.report, &[], true);
+        let kdc = design.of_role("kdc").next().unwrap();
+        let timeout = edit(&design, &design.effective_value(kdc, "kdc_timeout"), "3000").unwrap();
+        changes.push(Change { edits: vec![timeout], ..changes[0].clone() });
+        let node = design.of_role("elasticsearch").next().unwrap();
+        let publish = design.effective_value(node, "cluster.publish.timeout");
+        let edits = vec![edit(&design, &publish, "30s").unwrap()];
+        changes.push(Change { edits, ..changes[0].clone() });
+        for change in &changes {
+            let revision = Revision::of(&cluster, std::slice::from_ref(change));
+            assert!(revision.is_some(), "{}", change.edits[0].key);
+        }
+        for file in FILES.iter().filter(|file| **file != SCENARIO) {
+            let mut edits = changes.iter().flat_map(|change| &change.edits);
+            assert!(edits.any(|edit| edit.file == *file), "{}", file.name);
+        }
+        assert!(Revision::of(&cluster, &changes).is_some());
+    }
+}

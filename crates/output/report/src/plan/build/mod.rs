@@ -1,0 +1,128 @@
+//! Renders what an engineer builds from: each cluster's folder, and the steps of the runbook.
+//!
+//! Both come from `crates/output/report/templates`, whose README describes their language.
+
+mod changes;
+mod environment;
+mod files;
+mod steps;
+
+use hadr_plan::clusters::{Cluster, ClusterGroup};
+use hadr_plan::outcome::{Assumptions, Plan};
+use serde_json::{Value, json};
+
+use self::environment::{Templates, source};
+pub(super) use self::steps::{Procedure, Section};
+
+/// The folder of the clusters, within the output folder.
+pub const FOLDER: &str = "build";
+
+/// The folders of templates in the order in which their systems start, and a role that each needs.
+const SYSTEMS: [(&str, Option<&str>); 11] = [
+    ("common", None),
+    ("kerberos", Some("kdc")),
+    ("zookeeper", Some("zookeeper")),
+    ("hdfs", Some("namenode")),
+    ("yarn", Some("resourcemanager")),
+    ("hbase", Some("hbase_master")),
+    ("kafka", Some("kafka_broker")),
+    ("kudu", Some("kudu_master")),
+    ("metastore", Some("metastore")),
+    ("hive", Some("hiveserver2")),
+    ("impala", Some("impalad")),
+];
+
+#[derive(Default)]
+pub(super) struct Build {
+    /// Each path within the output folder, and its content.
+    pub(super) files: Vec<(String, String)>,
+    /// The part of each cluster in each procedure, with a production cluster before its standbys.
+    pub(super) sections: Vec<Section>,
+}
+
+pub(super) fn folder(cluster: &Cluster) -> String {
+    format!("{FOLDER}/{}", cluster.stem)
+}
+
+/// The cluster's systems whose files the estate gives.
+fn configured(cluster: &Cluster) -> Vec<&'static str> {
+    let is_shown = |role: &str| {
+        cluster.roles.contains_key(role)
+            && cluster.existing.roles.contains_key(&*role.replace('_', "-"))
+    };
+    SYSTEMS.into_iter().filter(|(_, role)| role.is_some_and(is_shown)).map(|row| row.0).collect()
+}
+
+/// A cluster as the templates of `system` see it, with the places of its files in the plan's folder
+/// and on its servers.
+fn described(cluster: &Cluster, system: &str) -> Value {
+    let mut data = json!(cluster);
+    let configured = configured(cluster);
+    data["is_configured"] = json!(configured.iter().any(|it| [it, "common"].contains(&system)));
+    data["own_keys"] = json!(Vec::from_iter(cluster.existing.written.iter().map(|it| &it.0)));
+    data["configured"] = json!(configured);
+    data["folder"] = json!(folder(cluster));
+    data["on"] = json!(format!("{}/on", folder(cluster)));
+    data["root"] = json!(format!("/etc/dr/{}", cluster.name));
+    data
+}
+
+/// Whether the cluster's steps have the commands that the drills executed. Each of these features
+/// changes a step's commands under the same title, and no drill had one of them.
+fn is_like_drills(production: &Cluster) -> bool {
+    let has_group_replication =
+        production.settings.iter().any(|it| it.key == "group_replication_group_name");
+    let has_other_failover =
+        production.tenants.iter().any(|it| it.is_active_active || it.is_automatic || it.has_leases);
+    !production.has_kerberos
+        && !production.is_in_object_store
+        && !has_group_replication
+        && !has_other_failover
+        && configured(production).is_empty()
+}
+
+impl Build {
+    pub(super) fn of(plan: &Plan, assumptions: &Assumptions) -> Build {
+        let templates = Templates::new();
+        let mut build = Build::default();
+        for group in &plan.deployments {
+            for cluster in [&group.production].into_iter().chain(&group.remotes) {
+                build.add(&templates, group, cluster, assumptions);
+            }
+        }
+        build
+    }
+
+    fn add(
+        &mut self,
+        templates: &Templates,
+        group: &ClusterGroup,
+        cluster: &Cluster,
+        assumptions: &Assumptions,
+    ) {
+        let data = |system: &str| {
+            json!({
+                "cluster": described(cluster, system),
+                "production": described(&group.production, system),
+                "remotes": Vec::from_iter(group.remotes.iter().map(|it| described(it, system))),
+                "domain": group.domain,
+                "assumptions": assumptions,
+            })
+        };
+        let present = SYSTEMS
+            .into_iter()
+            .filter(|(_, role)| role.is_none_or(|role| cluster.roles.contains_key(role)));
+        let rendered = templates.render(present.map(|(system, _)| system), data);
+
+        let (folder, own_systems) = (folder(cluster), configured(cluster));
+        let files = rendered
+            .files
+            .into_iter()
+            .filter_map(|file| changes::reduced(file, &own_systems, &cluster.existing))
+            .map(|(path, text)| (format!("{folder}/{path}"), files::finished(&path, &text)));
+        self.files.extend(files);
+        let drilled = source("drilled.tsv").filter(|_| is_like_drills(&group.production));
+        let drilled = drilled.unwrap_or_default();
+        self.sections.extend(steps::sections(&cluster.stem, rendered.steps, drilled));
+    }
+}
