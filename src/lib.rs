@@ -56,7 +56,6 @@ mod checkpoint;
 pub mod cli;
 mod cluster_input;
 pub mod compare;
-mod compat;
 mod error;
 mod exports;
 pub mod extend;

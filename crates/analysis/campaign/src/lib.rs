@@ -7,7 +7,6 @@ mod backup_volumes;
 mod bad_year;
 mod case;
 pub mod compare;
-mod compat;
 pub mod control;
 pub mod cost;
 pub mod decision;

@@ -5,7 +5,6 @@
 //! passed to [`check_with`].
 
 mod analysis;
-mod compat;
 pub mod cut_sets;
 pub mod design;
 mod family;

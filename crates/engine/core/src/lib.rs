@@ -1,7 +1,6 @@
 //! The deterministic simulation engine, the history it records, and the interface for models.
 
 pub mod collections;
-mod compat;
 pub mod engine;
 pub mod history;
 #[doc(hidden)]

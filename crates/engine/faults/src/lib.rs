@@ -1,7 +1,6 @@
 //! System-independent descriptions of faults and their injection outcomes, after turmoil's rules
 //! and Jepsen's nemesis.
 
-mod compat;
 mod describe;
 pub mod draw;
 pub mod kind;

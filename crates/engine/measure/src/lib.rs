@@ -5,7 +5,6 @@
 
 pub mod agreement;
 mod client_gaps;
-mod compat;
 pub mod evidence;
 pub mod failover;
 pub mod internal;

@@ -6,7 +6,6 @@
 #[cfg(test)]
 mod bug_report_tests;
 mod checkers;
-mod compat;
 pub mod copies;
 mod deadline;
 mod formats;

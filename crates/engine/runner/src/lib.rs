@@ -5,7 +5,6 @@
 
 mod assemble;
 mod claims;
-mod compat;
 pub mod coverage;
 mod critical_path;
 mod deliveries;

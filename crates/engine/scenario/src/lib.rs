@@ -7,7 +7,6 @@
 pub mod aliases;
 pub mod assumptions;
 pub mod backup;
-mod compat;
 mod data_damage;
 pub mod definition;
 mod disaster;

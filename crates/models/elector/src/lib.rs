@@ -4,7 +4,6 @@
 //! Follows the Hadoop 3.4.1 `org.apache.hadoop.ha` classes named in each module.
 
 pub mod bugs;
-mod compat;
 pub mod controller;
 pub mod election;
 pub mod fencing;

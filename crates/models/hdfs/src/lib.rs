@@ -6,7 +6,6 @@ pub mod api;
 pub mod client;
 pub mod client_load;
 pub mod clients;
-mod compat;
 pub mod controllers;
 pub mod custom_journal;
 pub mod datanode;

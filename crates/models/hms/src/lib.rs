@@ -11,7 +11,6 @@ pub mod client_lib;
 mod clients;
 mod compaction_queue;
 mod compactor;
-mod compat;
 mod copies;
 #[cfg(test)]
 mod exhaustive;

@@ -9,7 +9,6 @@ mod catalog_calls;
 mod catalogd;
 mod client;
 mod clients;
-mod compat;
 mod coordinator;
 mod daemon;
 mod executor;

@@ -10,7 +10,6 @@ mod catalog;
 mod client;
 pub mod client_lib;
 mod clients;
-mod compat;
 mod consensus;
 mod consensus_api;
 mod copies;

@@ -5,7 +5,6 @@
 //! docs/systems/kudu.md. `ticked` drives the same replica with etcd's timers and messages.
 
 mod action_checks;
-mod compat;
 mod config_change;
 mod election;
 mod follower;

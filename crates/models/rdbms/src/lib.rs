@@ -11,7 +11,6 @@ pub mod backup_keys;
 mod binlog;
 mod commands;
 mod commit;
-mod compat;
 mod connection_limit;
 mod copies;
 #[doc(hidden)]

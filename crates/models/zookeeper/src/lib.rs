@@ -9,7 +9,6 @@ mod auth;
 pub mod client_lib;
 pub mod client_process;
 pub mod clients;
-mod compat;
 #[doc(hidden)]
 pub mod existing_data;
 mod fixes;

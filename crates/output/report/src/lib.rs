@@ -8,7 +8,6 @@ pub mod check;
 pub mod ci;
 pub mod command_line;
 pub mod compare;
-mod compat;
 pub mod evidence;
 pub mod format;
 mod frame;
