@@ -10,8 +10,8 @@
 
 use std::sync::LazyLock;
 
-use hadr::scenario::import::{Files, import};
-use hadr::scenario::{FileReader, Vocabulary, load};
+use hadr_import::{Files, import};
+use hadr_scenario::{FileReader, Vocabulary, load};
 use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 

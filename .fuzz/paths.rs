@@ -9,9 +9,10 @@
 
 use std::sync::LazyLock;
 
-use hadr::scenario::import::{FolderReader, Inputs, import_paths};
-use hadr::scenario::{FileReader, Vocabulary, load};
-use hadr::systems::{IMPORTERS, Registry};
+use hadr_import::{FolderReader, Inputs, import_paths};
+use hadr_scenario::{FileReader, Vocabulary, load};
+use hadr_systems::IMPORTERS;
+use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 
 const NAMES: [&str; 6] =

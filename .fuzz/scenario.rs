@@ -9,7 +9,7 @@
 
 use std::sync::LazyLock;
 
-use hadr::scenario::{FileReader, Vocabulary, load};
+use hadr_scenario::{FileReader, Vocabulary, load};
 use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 

@@ -10,7 +10,7 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use hadr_campaign::internal::SavedRuns;
+use hadr_campaign::SavedRuns;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::digest::hash;
 use hadr_runner::Record;

@@ -74,11 +74,9 @@ mod sweep;
 
 pub use compare::Compare;
 pub use error::Error;
-#[doc(hidden)]
-pub use exports::{campaign, check, faults, measure, oracle, protocols, report, runner, scenario};
 pub use exports::{clients, engine, history, systems};
 pub use fuzz::Fuzz;
-pub use hadr_core::collections;
-pub use hadr_runner::record::{Record, Rto, Verdict};
+pub use hadr_runner::ProgramFailed;
+pub use hadr_runner::record::{Record, Rto, ServiceRecord, Verdict};
 pub use hadr_scenario::{Diagnostic, Scenario};
 pub use simulation::{Simulation, SimulationBuilder};

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use hadr_scenario::internal::Request;
 use hadr_scenario::reader::read::tree_hash;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::plain_text::check_text;
 use hadr_scenario::syntax::source::{read_text, read_tree};
 use hadr_scenario::syntax::tree::read_toml;
-use hadr_scenario::{Disaster, Document, Scenario, Vocabulary, load};
+use hadr_scenario::{Disaster, Document, Request, Scenario, Vocabulary, load};
 
 use crate::Error;
 use crate::files::Disk;

@@ -1,7 +1,7 @@
 //! The `--mode` flag, which chooses between exact and sparse simulation.
 
 use clap::ValueEnum;
-use hadr_campaign::internal::is_sparse_by_default;
+use hadr_campaign::is_sparse_by_default;
 use hadr_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
 use hadr_assess::{ClusterAssessment, Request, assess, config_files};
-use hadr_campaign::internal::Evaluator;
+use hadr_campaign::Evaluator;
 use hadr_core::model::Registry;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
 use hadr_report::ci::TestResult;

@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use clap::{Args, value_parser};
 use hadr_campaign::compare::{Comparison, Plan};
-use hadr_campaign::internal::{Evaluator, Progress, Timelines};
+use hadr_campaign::{Evaluator, Progress, Timelines};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_runner::run_cache::RunCache;

@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use hadr_core::model::Registry;
-use hadr_import::internal::INVENTORY;
-use hadr_import::{FileFlag, HOSTS, Inputs};
+use hadr_import::{FileFlag, HOSTS, INVENTORY, Inputs};
 use hadr_report::check::import_summary::summary;
 use hadr_report::check::text::label;
 use hadr_scenario::Vocabulary;
@@ -19,7 +18,7 @@ use crate::cluster_input::{ClusterInput, inspect};
 use crate::files::authorship::Kind;
 use crate::files::stamp::stamped;
 use crate::files::write_file;
-use crate::systems::IMPORTERS;
+use hadr_systems::IMPORTERS;
 
 /// The flags of all registered importers, followed by the options that they share.
 pub(super) struct UpstreamArgs(Inputs);

@@ -8,7 +8,7 @@ use hadr_report::check::text::label;
 use hadr_report::command_line::program;
 use hadr_report::format::columns;
 use hadr_report::pretty;
-use hadr_runner::internal::properties;
+use hadr_runner::properties;
 use hadr_scenario::aliases::{ALIASES, standard_name};
 use hadr_scenario::assumptions::cities::round_trips;
 use hadr_scenario::assumptions::hazards::HAZARDS;
@@ -252,7 +252,7 @@ impl Topic {
             }
             Topic::Checks => Table::new(
                 ["name", "severity", "description"],
-                crate::systems::check_families()
+                hadr_systems::check_families()
                     .flat_map(|family| family.rules)
                     .map(|rule| [rule.id, label(rule.severity), rule.title]),
             ),

@@ -167,7 +167,7 @@ pub fn run(registry: Registry) -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let is_custom_build = crate::systems::ALL.len() < registry.systems().len();
+    let is_custom_build = hadr_systems::ALL.len() < registry.systems().len();
     if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
     {
         CUSTOM_PROGRAM.get_or_init(|| name.to_string_lossy().into_owned());
@@ -178,7 +178,7 @@ pub fn run(registry: Registry) -> ExitCode {
     };
     let registry = programs::register(&matches, registry);
     let outcome = catch_panic(quoted(&argv), || dispatch(cli.command, registry?));
-    hadr_runner::internal::stop_programs();
+    hadr_runner::stop_programs();
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),

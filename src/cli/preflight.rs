@@ -6,11 +6,10 @@ use std::collections::BTreeSet;
 use std::slice::from_ref;
 use std::sync::Arc;
 
-use hadr_check::internal::oversized_quorums;
+use hadr_check::oversized_quorums;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::internal::{FIRST_MEANING_NOTE, Reading, Request};
-use hadr_scenario::{Document, Scenario, Vocabulary};
+use hadr_scenario::{Document, FIRST_MEANING_NOTE, Reading, Request, Scenario, Vocabulary};
 
 use super::common::print_stderr;
 use super::run_args::RunSpecArgs;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches};
-use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
 use hadr_core::model::Registry;
+use hadr_core::model::programs::{self, EXTERNAL_ROLE};
 use hadr_external::keys::PROGRAM;
 use hadr_report::command_line::PROGRAM_FLAGS;
 use hadr_scenario::Scenario;

@@ -9,11 +9,10 @@ use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::definition::format::ROOT;
-use hadr_scenario::internal::{FirstMeaning, Request};
 use hadr_scenario::syntax::diagnostic::{nearest, shortened};
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text};
-use hadr_scenario::{Diagnostic, Vocabulary};
+use hadr_scenario::{Diagnostic, FirstMeaning, Request, Vocabulary};
 
 use super::common::{SetArgs, print};
 use super::{Failure, Outcome, preflight};

@@ -15,8 +15,7 @@ use hadr_report::command_line::CommandLine;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::assumptions::hazards::HAZARDS;
-use hadr_scenario::internal::parse_hazards;
+use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::{Scenario, Vocabulary, serialize};
 use hadr_systems::notes::Notes;
 
@@ -199,7 +198,7 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }
-    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, parse_hazards)?;
+    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, Hazard::parse)?;
     let exposures = Exposure::of(&design, &hazards).map_err(|reason| bad(&reason))?;
     for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
         print_stderr(&format!(

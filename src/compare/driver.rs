@@ -4,9 +4,9 @@
 
 use hadr_campaign::assessment::Study;
 use hadr_campaign::compare::{Comparison, Plan};
-use hadr_campaign::internal::{Evaluator, Timelines, add_runs, assess_study, summarise};
 use hadr_campaign::precision::Sample;
 use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::{Evaluator, Timelines, add_runs, assess_study, summarise};
 use hadr_core::model::Registry;
 use hadr_report::compare::notes::of_assessment;
 use hadr_report::compare::results::CompareResults;

@@ -15,10 +15,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use hadr_campaign::Evaluation;
+use hadr_campaign::Evaluator;
 pub use hadr_campaign::assessment::{Assessment, ClassTargets, Confidence, TargetVerdict, Targets};
 pub use hadr_campaign::compare::Comparison;
 pub use hadr_campaign::gate::{Gate, GateOutcome};
-use hadr_campaign::internal::Evaluator;
 use hadr_campaign::precision::Sample;
 pub use hadr_campaign::recovery::{FailureClass, Figure, FigureKind};
 pub use hadr_campaign::regression::{Criterion, Judgement};

@@ -3,10 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::Evaluation;
-use hadr_campaign::internal::{Batch, Timelines};
 use hadr_campaign::layout::{Layout, replication_links};
 use hadr_campaign::summary::{CellSummary, ExampleSeeds};
+use hadr_campaign::{Batch, Evaluation, Timelines};
 use hadr_check::{CheckReport, Origin};
 use hadr_report::compare::results::PageInputs;
 use hadr_runner::Record;

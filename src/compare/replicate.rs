@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::internal::{Batch, Evaluator, SavedRuns, Timelines};
 use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::{Batch, Evaluator, SavedRuns, Timelines};
 use hadr_runner::{Record, check_commands};
 use hadr_scenario::Scenario;
 

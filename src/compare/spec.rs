@@ -6,7 +6,6 @@ use hadr_core::model::Registry;
 use hadr_report::command_line::CommandLine;
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
-use hadr_scenario::internal::parse_prices;
 
 use super::stopping::Stopping;
 use crate::Error;
@@ -84,8 +83,8 @@ impl CompareSpec {
 /// Loads a prices file, the built-in `cloud` prices, or the default ones for `None`.
 pub(crate) fn load_prices(name: Option<&str>, registry: &Registry) -> Result<PriceList, Error> {
     let prices = match name {
-        Some("cloud") => read_assumptions(None, CLOUD_PRICES, parse_prices)?,
-        file => read_assumptions(file, PRICES, parse_prices)?,
+        Some("cloud") => read_assumptions(None, CLOUD_PRICES, PriceList::parse)?,
+        file => read_assumptions(file, PRICES, PriceList::parse)?,
     };
     if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
         let file = name.unwrap_or("built in");

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use hadr_core::engine::digest::hash;
-use hadr_import::internal::BROKEN_LINK;
+use hadr_import::BROKEN_LINK;
 use hadr_scenario::FileReader;
 use hadr_scenario::syntax::plain_text::is_plain;
 use serde_json::Value;

@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use hadr_campaign::fuzz::cause::Cause;
-use hadr_campaign::internal::{Accepted, Share};
-use hadr_runner::internal::{Mechanism, is_known_property};
-use hadr_scenario::FileReader;
-use hadr_scenario::internal::lookalike_error;
+use hadr_campaign::{Accepted, Share};
+use hadr_runner::{Mechanism, is_known_property};
 use hadr_scenario::syntax::diagnostic::SourcePos;
+use hadr_scenario::{FileReader, lookalike_error};
 use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;

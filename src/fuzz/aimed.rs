@@ -2,7 +2,7 @@
 //! millisecond between a decision and its write, or between a request and its reply.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::programs::EXTERNAL_ROLE;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_external::keys::{MAX_OVERLAP, PERIODIC};
 use hadr_external::system::{WRITE_DECIDED, ZK_WRITE_SENT};
 use hadr_faults::Fault;

@@ -6,7 +6,7 @@ use hadr_campaign::shrink::Case;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{EventName, HistoryEvent, Role};
-use hadr_core::internal::programs::EXTERNAL_ROLE;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_external::inspection::{Inspection, inspect};
 use hadr_external::system::{BREAK_FENCING, NEW_WRITER, SERVICE};
 use hadr_faults::draw::final_supervision;

@@ -2,12 +2,11 @@
 
 use hadr_campaign::finding::CaseRunner;
 use hadr_campaign::fuzz::FuzzReport;
-use hadr_campaign::internal::{StepCoverage, spans_of, step_coverage};
 use hadr_campaign::shrink::Case;
+use hadr_campaign::{StepCoverage, spans_of, step_coverage};
 use hadr_faults::Fault;
 use hadr_faults::draw::{FaultSpace, final_supervision};
-use hadr_scenario::Scenario;
-use hadr_scenario::internal::{RunbookList, fuzzed_runbook};
+use hadr_scenario::{RunbookList, Scenario, fuzzed_runbook};
 
 use super::target::FuzzTarget;
 use crate::error::{Error, catch_panic};

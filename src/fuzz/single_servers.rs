@@ -1,6 +1,6 @@
 //! Names the losses that a campaign does not try.
 
-use hadr_scenario::internal::{fuzzed_runbook, smallest_group};
+use hadr_scenario::{fuzzed_runbook, smallest_group};
 
 use super::target::FuzzTarget;
 use crate::Error;

@@ -19,7 +19,7 @@ use hadr_report::command_line::replay_command;
 use hadr_report::fuzz::text::with_caveat;
 use hadr_report::run::json::hex;
 use hadr_report::versions::model_versions;
-pub(crate) use hadr_runner::internal::COMPLETION as COMPLETION_PROPERTY;
+pub(crate) use hadr_runner::COMPLETION as COMPLETION_PROPERTY;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::redact::Redactor;

@@ -9,8 +9,8 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::{Confidence, Targets};
-use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::{Environment, OnInterim, PlanError, Sampling};

@@ -1,5 +1,5 @@
+use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::Confidence;
-use hadr_campaign::internal::Evaluator;
 use hadr_core::model::Registry;
 use hadr_plan::estate::{EstateFile, NamedFiles};
 use hadr_plan::{Environment, Sampling, exhaustive_cost, plan};

@@ -9,11 +9,10 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use hadr_report::command_line::flag_values;
-use hadr_scenario::Vocabulary;
-use hadr_scenario::internal::{FirstMeaning, first_meaning_name};
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::resolve::resolve;
 use hadr_scenario::syntax::source::{parse_file_override, read_text};
+use hadr_scenario::{FirstMeaning, Vocabulary, first_meaning_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Every service that acknowledges writes notices when they are lost.
 
-use hadr::runner::record::ServiceRecord;
 use hadr::{Record, Simulation, Verdict};
+use hadr_runner::record::ServiceRecord;
 use serde_json::Value;
 
 use crate::cli::{Folder, outcome};

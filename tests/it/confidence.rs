@@ -2,7 +2,7 @@
 
 use hadr::Compare;
 use hadr::compare::Targets;
-use hadr::engine::time::SimDuration;
+use hadr::engine::SimDuration;
 use serde_json::{Value, json};
 
 use crate::cli::{Folder, outcome};

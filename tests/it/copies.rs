@@ -6,7 +6,6 @@ use hadr_core::engine::SimDuration;
 use hadr_measure::evidence::MirrorLag;
 use hadr_oracle::Verdict;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use serde_json::Value;
 
 use crate::cli::Folder;
@@ -30,7 +29,7 @@ fn with_fault(case: &str, fault: &str) -> Case {
 }
 
 fn lag<'a>(record: &'a Record, copy: &str) -> &'a MirrorLag {
-    evidence(record).mirror_lags.iter().find(|lag| lag.mirror == copy).expect(copy)
+    record.evidence.mirror_lags.iter().find(|lag| lag.mirror == copy).expect(copy)
 }
 
 /// The message of the only violation, which must be of the property.

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use hadr::systems::IMPORTERS;
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_runner::Record;
 use hadr_runner::record::Rto;
 use hadr_scenario::Vocabulary;
+use hadr_systems::IMPORTERS;
 
 use crate::test_support::Case;
 

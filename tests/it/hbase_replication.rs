@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use hadr_core::engine::SimDuration;
 use hadr_core::history::EventName;
-use hadr_runner::internal::events_named;
 use hadr_runner::{Record, Watch};
 
 use crate::test_support::Case;
@@ -20,7 +19,7 @@ fn run(case: &str, sets: &[&str]) -> Record {
 }
 
 fn fields(record: &Record, event: &str) -> Vec<[u64; 4]> {
-    events_named(record, EventName::named(event)).map(|event| event.fields).collect()
+    record.events_named(EventName::named(event)).map(|event| event.fields).collect()
 }
 
 /// The RPO of `hbase-write`, all of whose writes must have been read back.
@@ -95,8 +94,8 @@ fn only_writers_at_both_sites_conflict() {
 fn failback_waits_for_the_reverse_peer() {
     // In batches of one edit, the backlog takes longer than the rest of the runbook.
     let record = run("failback", &["config.hbase.replication.source.nb.capacity=1"]);
-    let caught_up = events_named(&record, EventName::named("hbase/replication-caught-up")).next();
-    let backlog = events_named(&record, EventName::named("hbase/backlog-shipped")).last();
+    let caught_up = record.events_named(EventName::named("hbase/replication-caught-up")).next();
+    let backlog = record.events_named(EventName::named("hbase/backlog-shipped")).last();
     assert!(backlog.unwrap().at < caught_up.unwrap().at);
     assert_eq!(rpo(&record), SimDuration::ZERO);
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr::systems::IMPORTERS;
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_runner::Record;
 use hadr_scenario::{FileReader, Vocabulary};
+use hadr_systems::IMPORTERS;
 
 use crate::test_support::Case;
 

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use hadr_core::model::Registry;
 use hadr_measure::evidence::{Consumption, MirrorLag};
-use hadr_runner::internal::evidence;
 use hadr_runner::{Record, Watch};
 
 use crate::cli::Folder;
@@ -30,11 +29,11 @@ fn run(case: &str, sets: &[&str]) -> Record {
 }
 
 fn lag(record: &Record) -> &MirrorLag {
-    &evidence(record).mirror_lags[0]
+    &record.evidence.mirror_lags[0]
 }
 
 fn group(record: &Record) -> &Consumption {
-    &evidence(record).consumption[0]
+    &record.evidence.consumption[0]
 }
 
 fn lost(record: &Record) -> u64 {
@@ -207,7 +206,7 @@ fn failback_brings_back_every_record_with_either_policy() {
 fn both_directions_need_the_default_policy() {
     let both = "override.mirror2.hadr.mirrormaker.enabled=true";
     let record = run("sites/failback", &[both]);
-    assert_eq!((lost(&record), evidence(&record).mirror_lags.len()), (0, 2));
+    assert_eq!((lost(&record), record.evidence.mirror_lags.len()), (0, 2));
 
     let case = load("sites/failback", &[both, IDENTITY]);
     let error = hadr_runner::Session::open(case.scenario, case.registry, 0, Watch::default()).err();
@@ -262,7 +261,7 @@ fn idle_clusters_stay_healthy_in_sparse_mode() {
     let sets = [rare, "fault=[]", "run.warm_up=1h", "run.horizon=10m"];
     let watch = Watch { story: true, ..Watch::default() };
     let record = sparse(load("mirror/stopped", &sets)).open(0, watch).finish();
-    let events = evidence(&record).named_events.0.iter();
+    let events = record.evidence.named_events.0.iter();
     let late = events.filter(|event| 60_000 < event.at.since_start().as_millis());
     let late = Vec::from_iter(late.map(|event| &event.message));
     assert!(late.is_empty() && record.violations.is_empty(), "{late:?}");

@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 
 use crate::kafka::violated;
 use crate::test_support::Case;
@@ -71,13 +70,13 @@ fn translated_offsets_skip_no_record() {
                 {kind='power-loss',target='site:main',at='100s',until='never'}]",
     ];
     let record = run_without_violation("kafka/sites/site-lost", &sets);
-    assert_eq!(evidence(&record).consumption[0].skipped, Some(0));
+    assert_eq!(record.evidence.consumption[0].skipped, Some(0));
 }
 
 #[test]
 fn target_holds_every_record_of_the_source() {
     let record = run_without_violation("kafka/mirror/task-failed", &[]);
-    let lag = &evidence(&record).mirror_lags[0];
+    let lag = &record.evidence.mirror_lags[0];
     assert!(170_000 < lag.lag_max.as_millis() && lag.backlog_at_end <= 1, "{lag:?}");
     assert_eq!(lag.never_copied, 0);
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 
 use crate::cli::Folder;
 use crate::test_support::Case;
@@ -66,7 +65,7 @@ fn one_target_broker_stops_two_thirds_of_a_copy_with_two_replicas() {
             "run.horizon=5m",
         ];
         let record = load("kafka/mirror/stopped", &sets).run(0);
-        let lag = &evidence(&record).mirror_lags[0];
+        let lag = &record.evidence.mirror_lags[0];
         // Two records are produced per second.
         100 * lag.backlog_at_end / (2 * lag.lag_at_end.as_millis() / 1_000).max(100)
     };

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use hadr::compare::{Criterion, GateOutcome};
 use hadr::extend::{Ctx, Input, Process, RoleSpec, System, role, system};
-use hadr::report::run::json::hex;
-use hadr::runner::ProgramFailed;
 use hadr::{Compare, Error, Simulation};
+use hadr_report::run::json::hex;
+use hadr_runner::ProgramFailed;
 use serde_json::Value;
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
@@ -53,7 +53,7 @@ fn comparison_matches_cli() {
     let manifest = json(&folder, "out/manifest.json");
     assert_eq!(manifest["digest_of_digests"], hex(report.comparison.digest_of_digests()));
     assert_eq!(manifest["reproduce"], report.reproduce);
-    assert_eq!(folder.read("out/summary.json"), hadr::report::pretty(&report.json));
+    assert_eq!(folder.read("out/summary.json"), hadr_report::pretty(&report.json));
 }
 
 #[test]

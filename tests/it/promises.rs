@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_core::mutations::{ENABLED, is_active};
-use hadr_runner::internal::properties;
+use hadr_runner::properties;
 use serde::Deserialize;
 
 use crate::test_support::Case;

@@ -1,8 +1,8 @@
 //! Down is not slow: the service level beside full recovery, in whole runs.
 
-use hadr::runner::record::ServiceRecord;
 use hadr::{Record, Simulation, Verdict};
 use hadr_measure::service_level::ServiceLevel;
+use hadr_runner::record::ServiceRecord;
 
 const STOCK: &str = "builtin/architectures/stock-qjm.toml";
 const FRESH: &str = r#"workload=[{service="hdfs-meta-write",clients=3,rate="3/s",fresh=true}]"#;

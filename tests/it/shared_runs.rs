@@ -4,10 +4,9 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 
 use hadr::{Simulation, SimulationBuilder};
-use hadr_campaign::internal::{Case, Evaluator};
 use hadr_campaign::recovery::RecoveryModel;
+use hadr_campaign::{Case, Evaluator};
 use hadr_core::model::Registry;
-use hadr_runner::internal::evidence;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
@@ -47,7 +46,7 @@ fn verified(scenarios: &[Scenario]) -> Vec<Vec<Record>> {
         let expected = model(scenario).verified(scenario, &first_runs, &registry, &cache);
         for (found, expected) in case.runs.records().iter().zip(&expected) {
             assert_eq!(found, expected);
-            assert_eq!(evidence(found).repairs, evidence(expected).repairs);
+            assert_eq!(found.evidence.repairs, expected.evidence.repairs);
         }
     }
     Vec::from_iter(cases.iter().map(|case| case.runs.records().to_vec()))
@@ -74,7 +73,7 @@ fn shared_and_resumed_runs_equal_runs_from_the_start() {
         });
         let runs = verified(&scenarios);
 
-        let is_repaired = |run: &Record| !evidence(run).repairs.service_level.is_empty();
+        let is_repaired = |run: &Record| !run.evidence.repairs.service_level.is_empty();
         assert!([0, 3, 4].iter().all(|plan| runs[*plan].iter().all(is_repaired)));
         for (seed, run) in runs[0].iter().enumerate() {
             assert!([1, 2].iter().any(|twin| runs[*twin][seed].digest == run.digest));

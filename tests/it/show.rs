@@ -3,8 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use hadr_core::model::Registry;
-use hadr_scenario::internal::Request;
-use hadr_scenario::{FileReader, Vocabulary, load};
+use hadr_scenario::{FileReader, Request, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::cli::{Folder, outcome};

@@ -3,7 +3,6 @@
 use std::fmt::Write;
 
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 
 use crate::test_support::Case;
 
@@ -17,7 +16,7 @@ fn site_failovers_match_measurements() {
 }
 
 fn simulated(record: &Record, count: &str) -> u64 {
-    let group = evidence(record).consumption.first();
+    let group = record.evidence.consumption.first();
     match count {
         "read_twice" => group.expect("a consumer").read_again,
         "skipped" => group.and_then(|group| group.skipped).expect("an audited consumer"),

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::JobTotals;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use serde_json::Value;
 
 use crate::cli::Folder;
@@ -26,7 +25,7 @@ fn in_both_modes(name: &str, sets: &[&str]) -> [Record; 2] {
 }
 
 fn jobs(record: &Record) -> JobTotals {
-    evidence(record).jobs.expect("the workload has jobs")
+    record.evidence.jobs.expect("the workload has jobs")
 }
 
 fn rto(record: &Record, service: &str) -> SimDuration {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use hadr_hdfs::namenode::tracepoints::CAUGHT_UP_EVENT;
-use hadr_runner::internal::{events_named, evidence};
 use hadr_runner::run_cache::{Key, RunCache, Store};
 use hadr_runner::{Record, Watch};
 
@@ -33,25 +32,25 @@ fn cached_run(sets: &[&str]) -> Record {
     let [fresh, cached] = [(); 2].map(|()| cache.run(&scenario, &registry, 0, watch).unwrap());
     assert_eq!(store.0.lock().unwrap().len(), 1);
     assert_eq!(cached, fresh);
-    assert_eq!(evidence(&cached).named_events.0, evidence(&fresh).named_events.0);
+    assert_eq!(cached.evidence.named_events.0, fresh.evidence.named_events.0);
     cached
 }
 
 #[test]
 fn timeline_events_keep_their_fields() {
     let record = cached_run(&[]);
-    let event = events_named(&record, CAUGHT_UP_EVENT.event_name()).last().expect("a promotion");
+    let event = record.events_named(CAUGHT_UP_EVENT.event_name()).last().expect("a promotion");
     assert!(record.active_at_end.contains(&event.process));
     let message = CAUGHT_UP_EVENT.render(event.fields, |_| String::new());
     assert!(record.timeline.iter().any(|line| line.at == event.at && line.what == message));
-    assert_eq!(evidence(&record).faults_misfired, Some(false));
+    assert_eq!(record.evidence.faults_misfired, Some(false));
 }
 
 #[test]
 fn late_fault_is_recorded_as_a_misfire() {
     let record =
         cached_run(&["fault=[{kind='kill',target='nn1',at='1h',until='never'}]", "run.horizon=1m"]);
-    assert_eq!(evidence(&record).faults_misfired, Some(true));
+    assert_eq!(record.evidence.faults_misfired, Some(true));
 }
 
 #[test]
@@ -61,6 +60,6 @@ fn destroyed_data_is_recorded_as_counts() {
         "run.horizon=1m",
     ]);
     let destroyed = record.destroyed_data();
-    assert_eq!((evidence(&record).destroyed.len(), destroyed.len()), (1, 1));
+    assert_eq!((record.evidence.destroyed.len(), destroyed.len()), (1, 1));
     assert!(record.violations.iter().any(|found| found.claim == destroyed[0].to_string()));
 }

@@ -1,8 +1,8 @@
 //! Prints the results of `hadr fuzz`, writes its CI reports and chooses its exit status.
 
+use hadr_campaign::Accepted;
 use hadr_campaign::fuzz::cause::CauseGroup;
 use hadr_campaign::fuzz::{FailingRun, FuzzReport};
-use hadr_campaign::internal::Accepted;
 use hadr_core::engine::digest::hash;
 use hadr_faults::Kind;
 use hadr_report::ci::{TestResult, file_result};

@@ -8,8 +8,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use hadr_campaign::compare::{Comparison, Plan};
-use hadr_campaign::internal::detection_delay;
-use hadr_campaign::recovery::RecoveryModel;
+use hadr_campaign::recovery::{RecoveryModel, detection_delay};
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
@@ -186,7 +185,9 @@ impl SweepArgs {
             parameters: Some(&results.parameters),
             modes: &Vec::from_iter(grid.scenarios.iter().map(|one| Some(Mode::of(one).name()))),
             commands: &grid.commands,
-            detection_delays: &Vec::from_iter(grid.scenarios.iter().map(detection_delay)),
+            detection_delays: &Vec::from_iter(
+                grid.scenarios.iter().map(|scenario| detection_delay(scenario, &scenario.faults)),
+            ),
         };
         let json =
             hadr_report::pretty(&self.parts.labelled(hadr_report::sweep::json::document(&results)));

@@ -9,14 +9,14 @@ use std::sync::Arc;
 use cases::Case::{self, Field, Lines, Set, Stack};
 use cases::{BALANCED, BASE, CASES, INSERTS, KEY, LONG_CLIENT_TIMEOUT, METASTORES, UNSIMULATED};
 use expect_test::expect_file;
-use hadr::report::check::text::severity_id;
-use hadr::systems::{IMPORTERS, check, check_families};
 use hadr_campaign::pool::Pool;
 use hadr_check::{Design, Finding, Origin};
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
+use hadr_report::check::text::severity_id;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::{Document, Loaded, RawSetting, Scenario, Vocabulary, load};
+use hadr_systems::{IMPORTERS, check, check_families};
 
 use crate::cases::Disk;
 use crate::choices::Choices;

@@ -1,7 +1,6 @@
 //! Merges shards that release 0.1.0 wrote. The expected figures are from its own `merge`.
 
 mod repurposed;
-mod unused_keys;
 
 use std::path::Path;
 

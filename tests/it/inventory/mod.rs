@@ -11,12 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::LazyLock;
 
-use hadr::systems::IMPORTERS;
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_core::model::Registry;
-use hadr_import::internal::Inventory;
-use hadr_import::{Imported, Inputs, import_paths};
+use hadr_import::{Imported, Inputs, Inventory, import_paths};
 use hadr_scenario::Vocabulary;
+use hadr_systems::IMPORTERS;
 
 use crate::scenario::Files;
 

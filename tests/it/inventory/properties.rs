@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use hadr_import::internal::Basis;
+use hadr_import::Basis;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! What is read from folders whose files differ, overlap or have nothing to do with each other.
 
-use hadr_import::internal::{Fate, StandIn};
+use hadr_import::{Fate, StandIn};
 
 use super::*;
 use crate::cli::Folder;

@@ -1,6 +1,5 @@
 //! Repository checks that neither the compiler nor clippy makes.
 
-mod exports;
 mod ignored_tests;
 mod links;
 mod names;

@@ -38,7 +38,8 @@ fn every_bug_has_a_report_history() {
         let quoted = format!("\"{}\"", bug.name);
         let is_covered = reports.iter().any(|source| source.text.contains(&quoted));
         if !is_covered {
-            problems.push(format!("crates/engine/oracle/src/bug_report_tests: {} has none", bug.name));
+            problems
+                .push(format!("crates/engine/oracle/src/bug_report_tests: {} has none", bug.name));
         }
     }
     assert_no_problems(&problems);

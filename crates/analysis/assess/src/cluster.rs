@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_campaign::internal::{Evaluator, is_sparse_by_default};
+use hadr_campaign::{Evaluator, is_sparse_by_default};
 use hadr_check::{Design, Origin};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;

@@ -1,6 +1,6 @@
 //! The files that suggested changes are pasted into.
 
-use hadr_import::internal::Manager;
+use hadr_import::Manager;
 use serde::{Serialize, Serializer};
 
 #[derive(Clone, Copy, PartialEq, Eq)]

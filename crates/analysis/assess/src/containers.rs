@@ -1,8 +1,7 @@
 //! Says how to make an edit in a Compose file or a Kubernetes manifest.
 
 use hadr_check::Finding;
-use hadr_import::PathImport;
-use hadr_import::internal::{Operation, Spelling, coverage, spell};
+use hadr_import::{Operation, PathImport, Spelling, spell};
 
 use super::changes::Edit;
 
@@ -18,7 +17,7 @@ fn can_set(import: &PathImport, file: &str, key: &str, value: &str) -> bool {
 /// Corrects the fixes that assume a host with editable files.
 pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
     const METHODS: &str = "dfs.ha.fencing.methods";
-    for finding in findings.iter_mut().filter(|_| coverage(import).assumed_placement.is_some()) {
+    for finding in findings.iter_mut().filter(|_| import.coverage.assumed_placement.is_some()) {
         // Another directory would be just as temporary, and the daemon may not be able to write it.
         if finding.rule.id.ends_with("/temporary-directory") {
             finding.instead = "Mount a volume at this directory.\n\

@@ -2,7 +2,6 @@
 
 use hadr_campaign::recovery::Seconds;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use serde::Serialize;
 
 /// The most degraded service, in its median run among those with a degradation.
@@ -18,7 +17,7 @@ pub struct Degraded {
 
 impl Degraded {
     pub(crate) fn of(records: &[Record]) -> Option<Degraded> {
-        let levels = records.iter().flat_map(|record| &evidence(record).services);
+        let levels = records.iter().flat_map(|record| &record.evidence.services);
         let mut all = Vec::from_iter(levels.filter_map(|(service, level)| {
             let found = level.degradation?;
             Some(Degraded {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::internal::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_campaign::recovery::{FailureClass, RecoveryModel};
+use hadr_campaign::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::design::{
     DesignParams, Home, Operators, Shape, Standby, StandbyKind, Systems, Timeouts, load_text,

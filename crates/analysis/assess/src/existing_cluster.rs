@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_check::Design;
-use hadr_import::host_and_port;
-use hadr_import::internal::{Basis, Coverage, REDACTED};
+use hadr_import::{Basis, Coverage, REDACTED, host_and_port};
 use hadr_plan::estate::{ExistingCluster, ExistingHost, is_safe_name};
 use hadr_scenario::reader::raw_settings::RawSetting;
 

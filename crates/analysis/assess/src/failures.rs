@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use hadr_check::{Design, Origin};
 use hadr_faults::Group;
-use hadr_import::internal::{Coverage, LIVENESS_TIMEOUT};
+use hadr_import::{Coverage, LIVENESS_TIMEOUT};
 use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
 use hadr_systems::failures::{Action, Failure, HANG, HOST, place};
 use hadr_systems::graph::{Impact, Kind};

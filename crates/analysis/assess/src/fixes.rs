@@ -1,7 +1,6 @@
 //! Turns the fixes of findings into changes that can be pasted.
 
-use hadr_check::internal::advised_factor;
-use hadr_check::{Design, Finding, Severity};
+use hadr_check::{Design, Finding, Severity, advised_factor};
 use hadr_scenario::RawSetting;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;

@@ -1,7 +1,6 @@
 //! Writes the suggested changes in the syntax of each configuration file.
 
 use hadr_import::PathImport;
-use hadr_import::internal::coverage;
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
 
@@ -36,7 +35,7 @@ pub(crate) fn fragments(
             }));
             (!settings.is_empty()).then(|| comment(file, &explanation(change)) + &settings)
         }));
-        let manager = import.and_then(|import| coverage(import).manager);
+        let manager = import.and_then(|import| import.coverage.manager);
         let managed = manager.and_then(|manager| file.place_in(manager));
         let header = header(file, managed, rollout, trades);
         let header = String::from_iter(header.iter().map(|text| comment(file, text)));

@@ -2,12 +2,8 @@
 
 use std::cmp::Reverse;
 
-use hadr_check::internal::count_mistakes;
-use hadr_check::{CheckReport, Design, Finding, Origin, Severity};
-use hadr_import::PathImport;
-use hadr_import::internal::{
-    CheckedCopy, Coverage, Paste, copies, coverage, import_pasted, prefer_copy,
-};
+use hadr_check::{CheckReport, Design, Finding, Origin, Severity, count_mistakes};
+use hadr_import::{CheckedCopy, Coverage, Paste, PathImport, copies, import_pasted, prefer_copy};
 use hadr_scenario::{
     Diagnostic, Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load,
 };
@@ -82,14 +78,14 @@ impl Source {
 
     /// What the import left out or assumed. Empty for a scenario.
     pub fn coverage(&self) -> Coverage {
-        self.import.as_ref().map(coverage).cloned().unwrap_or_default()
+        self.import.as_ref().map(|import| &import.coverage).cloned().unwrap_or_default()
     }
 
     /// Adds the other servers' files that repeat the setting of a finding, and adapts the fixes to
     /// containers.
     pub fn complete_findings(&self, report: &mut CheckReport) {
         if let Some(import) = &self.import {
-            hadr_check::internal::cite_all_files(&mut report.findings, &import.imported.said);
+            hadr_check::cite_all_files(&mut report.findings, &import.imported.said);
             crate::containers::adapt_fixes(import, &mut report.findings);
         }
     }

@@ -26,10 +26,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::{Evaluator, untested_systems};
 use hadr_campaign::pool::Panicked;
-use hadr_check::internal::sole_servers;
-use hadr_check::{CheckReport, Severity};
+use hadr_campaign::{Evaluator, untested_systems};
+use hadr_check::{CheckReport, Severity, sole_servers};
 use hadr_scenario::{Diagnostic, Scenario};
 use hadr_systems::graph::{DependencyGraph, Impact};
 use hadr_systems::notes::{Note, NoteKind, Notes};

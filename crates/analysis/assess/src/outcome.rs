@@ -3,11 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::{Samples, TargetVerdict, Targets};
-use hadr_campaign::internal::{
-    Case, CellFigures, Grade, RecoveryTimes, counted_runs, is_loss, slow_until_repair,
-};
+use hadr_campaign::compare::counted_runs;
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
-use hadr_runner::internal::evidence;
+use hadr_campaign::{Case, CellFigures, Grade, RecoveryTimes, is_loss, slow_until_repair};
 use hadr_runner::record::Record;
 use hadr_scenario::Scenario;
 use hadr_systems::notes::Notes;
@@ -118,7 +116,7 @@ impl Outcome {
             return Outcome { class, roles_hit, notes, ..Outcome::not_measured(reason) };
         }
 
-        let levels = || counted_runs(records).flat_map(|record| &evidence(record).services);
+        let levels = || counted_runs(records).flat_map(|record| &record.evidence.services);
         let slowest = levels().filter(|(name, _)| **name == figures.headline.rto_service);
         let mut interruptions = slowest.flat_map(|(_, level)| &level.interruptions).peekable();
         let partial_outage =

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hadr_campaign::internal::Batch;
+use hadr_campaign::Batch;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use hadr_systems::tuning::Pause;

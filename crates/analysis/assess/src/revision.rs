@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Rule, Severity};
-use hadr_import::internal::Paste;
+use hadr_import::Paste;
 use hadr_scenario::Scenario;
 
 use super::changes::{Change, Edit, overrides, without_overridden};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::Grade;
 use hadr_check::{Rule, Severity};
 
 use super::failures::StandardFailure;

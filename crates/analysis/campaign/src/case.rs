@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use hadr_runner::Record;
-use hadr_runner::internal::{Prefix, Sequel};
+use hadr_runner::{Prefix, Record, Sequel};
 use hadr_scenario::Scenario;
 
 use crate::evaluator::Evaluator;

@@ -84,7 +84,7 @@ pub fn compare(
 /// The runs that count towards a cell's statistics. A run whose fault was not injected would look
 /// like an instant failover and is dropped. If no fault was injected in any run, all count, since
 /// otherwise only the worst would.
-pub(super) fn counted_runs(records: &[Record]) -> impl Iterator<Item = &Record> + Clone {
+pub fn counted_runs(records: &[Record]) -> impl Iterator<Item = &Record> + Clone {
     let none_injected = records.iter().all(Record::faults_were_ineffective);
     records.iter().filter(move |record| none_injected || !record.is_blank())
 }
@@ -140,7 +140,6 @@ impl Comparison {
     }
 
     /// The smallest number of runs of any applicable cell.
-    #[doc(hidden)]
     pub fn fewest_runs(&self) -> u64 {
         let counts = self.records.iter().map(|records| records.len() as u64);
         counts.filter(|runs| 0 < *runs).min().unwrap_or(self.plan.runs)

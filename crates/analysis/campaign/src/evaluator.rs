@@ -10,9 +10,8 @@ use std::sync::atomic::AtomicBool;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_runner::internal::Prefix;
 use hadr_runner::run_cache::RunCache;
-use hadr_runner::{Record, Session, Watch};
+use hadr_runner::{Prefix, Record, Session, Watch};
 use hadr_scenario::Scenario;
 
 use crate::case::{Backlog, Case};

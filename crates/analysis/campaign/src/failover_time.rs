@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::evidence::TracedPhase;
-use hadr_runner::internal::{disaster_start, phase_kind};
 use hadr_runner::record::{Phase, Record, Rto, ServiceRecord};
 
 use crate::compare::counted_runs;
@@ -23,7 +22,7 @@ pub fn failover_time(record: &Record, service: &ServiceRecord) -> Option<SimDura
     let measure = &service.measure;
     let (from, to) = match measure.worst.and_then(|worst| measure.outages.get(worst)) {
         Some(outage) => (outage.onset, outage.to),
-        None => (disaster_start(record)?, record.ended_at),
+        None => (record.disaster_start()?, record.ended_at),
     };
     let is_used = |resource: &str| {
         let mut resources = record.split_brain.iter();
@@ -92,7 +91,7 @@ fn client_wait<'a>(
     failover: SimDuration,
 ) -> Option<(SimDuration, &'a str)> {
     let Rto::Lasted(rto) = service.measure.rto else { return None };
-    let is_client_wait = |phase: &&Phase| phase_kind(record, phase) == TracedPhase::ClientWait;
+    let is_client_wait = |phase: &&Phase| record.phase_kind(phase) == TracedPhase::ClientWait;
     let phases = || service.phases.iter().filter(is_client_wait);
     let waited = phases().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
     // The critical path may consist of the client's timeout alone, which began before the failover.

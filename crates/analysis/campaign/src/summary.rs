@@ -427,7 +427,6 @@ fn phases(all: &[&ServiceRecord]) -> Vec<(String, SimDuration)> {
 
 /// Merges one critical path into the phase order. A new phase is inserted before those that follow
 /// its first occurrence.
-#[doc(hidden)]
 pub fn merge_phase_order<'a>(order: &mut Vec<&'a str>, path: impl Iterator<Item = &'a str>) {
     let mut seen = BTreeSet::new();
     let mut at = order.len();

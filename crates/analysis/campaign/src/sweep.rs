@@ -44,7 +44,6 @@ impl Axis {
     }
 
     /// Whether this axis varies the value at `path`, under its standard name or an alias.
-    #[doc(hidden)]
     pub fn varies(&self, path: &str) -> bool {
         let standard = |path: &str| {
             let renamed = ALIASES.iter().find_map(|alias| {

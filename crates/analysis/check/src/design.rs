@@ -2,7 +2,7 @@
 //!
 //! Nameservices are resolved as in Hadoop's `HAUtil` and `DFSUtil`.
 
-use hadr_import::internal::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, SET_BY_SCRIPT, STAND_IN};
+use hadr_import::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, SET_BY_SCRIPT, STAND_IN};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};

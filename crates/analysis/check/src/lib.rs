@@ -10,7 +10,6 @@ pub mod design;
 mod family;
 pub mod finding;
 mod fixes;
-pub mod internal;
 mod observed;
 mod repeats;
 pub mod reproduction;
@@ -20,14 +19,18 @@ mod sole_servers;
 
 use std::collections::BTreeSet;
 
+pub use analysis::quorum_size::{OversizedQuorum, oversized_quorums};
 pub use cut_sets::Goal;
 pub use design::{Design, Origin};
 pub use family::Family;
 pub use finding::{Finding, Rule, Severity};
 use hadr_scenario::Scenario;
 pub use hadr_scenario::SourceSpan;
+pub use repeats::{Mistake, cite_all_files, count_mistakes, mistakes};
 pub use reproduction::{Observation, Proof, Reproduction, Run};
 pub use rules::FAMILIES;
+pub use rules::kafka::advised_factor;
+pub use sole_servers::{SoleServer, sole_servers};
 
 /// The result of checking a design.
 #[derive(Clone, Debug, PartialEq, Eq)]

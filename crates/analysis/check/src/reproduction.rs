@@ -4,10 +4,9 @@
 //! once with the recommended fix, which must remove the symptom.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_hdfs::internal::{ZKFC_NEUTRAL, ZKFC_SHOULD_FENCE};
 use hadr_hdfs::namenode::tracepoints::{CAUGHT_UP_EVENT, IMAGE_EVENT, TRANSITION_EVENT};
+use hadr_hdfs::{ZKFC_NEUTRAL, ZKFC_SHOULD_FENCE};
 use hadr_runner::Record;
-use hadr_runner::internal::events_named;
 use hadr_runner::record::{Rto, ServiceRecord};
 
 /// A scenario that reproduces a finding.
@@ -549,7 +548,7 @@ fn two_leaders(record: &Record) -> (bool, String) {
 
 /// Measures the longest time from a ZKFC's disconnection to its next event.
 fn zkfc_disconnected(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let spans = events_named(record, ZKFC_NEUTRAL).filter_map(|lost| {
+    let spans = record.events_named(ZKFC_NEUTRAL).filter_map(|lost| {
         let later = &record.timeline[record.timeline.partition_point(|line| line.at <= lost.at)..];
         let mut own = later.iter().filter(|line| line.who == lost.process);
         // A repeat of the same event does not end the disconnection.
@@ -589,9 +588,9 @@ fn dead_server_routed(record: &Record, threshold: SimDuration) -> (bool, String)
 
 /// From the beginning of the first fencing to the next promotion.
 fn fencing(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let begun = events_named(record, ZKFC_SHOULD_FENCE).next();
+    let begun = record.events_named(ZKFC_SHOULD_FENCE).next();
     let Some(begun) = begun else { return (false, "no fencing occurs".to_string()) };
-    let mut transitions = events_named(record, TRANSITION_EVENT.event_name());
+    let mut transitions = record.events_named(TRANSITION_EVENT.event_name());
     let ended = transitions.find(|event| begun.at <= event.at);
     let (end, suffix) =
         ended.map_or((record.ended_at, ", until the run ends"), |event| (event.at, ""));
@@ -601,7 +600,7 @@ fn fencing(record: &Record, threshold: SimDuration) -> (bool, String) {
 
 /// Measures from the first saved fsimage until the active NameNode has one.
 fn image_late(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let mut saved = events_named(record, IMAGE_EVENT.event_name());
+    let mut saved = record.events_named(IMAGE_EVENT.event_name());
     let Some(first) = saved.next() else { return (false, "no checkpoint is created".to_string()) };
     let taken = saved.find(|event| record.active_at_end.contains(&event.process));
     let (end, suffix) =
@@ -624,7 +623,7 @@ fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
 
 /// The largest catch-up in the timeline, which covers the promotions of all nameservices.
 fn edits_replayed(record: &Record) -> u64 {
-    let catch_ups = events_named(record, CAUGHT_UP_EVENT.event_name());
+    let catch_ups = record.events_named(CAUGHT_UP_EVENT.event_name());
     catch_ups.map(|event| event.fields[0]).max().unwrap_or(0)
 }
 

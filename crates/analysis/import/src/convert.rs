@@ -4,9 +4,6 @@ use std::mem::take;
 
 use hadr_core::engine::config::{Key, Value};
 use hadr_hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
-use hadr_scenario::internal::{
-    NEVER, SettingScope, negative_equivalent, normalize_hive_duration, upstream_equivalent,
-};
 use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::Redactor;
@@ -14,6 +11,9 @@ use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedE
 use hadr_scenario::syntax::plain_text::is_plain;
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::vocabulary::Vocabulary;
+use hadr_scenario::{
+    NEVER, SettingScope, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+};
 
 use crate::cluster::{Cluster, NAMENODE};
 use crate::datanodes::{TOPOLOGY_SCRIPT, has_mapping_class};

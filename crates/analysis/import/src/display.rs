@@ -1,7 +1,6 @@
 //! Fits the user's names and text into one-line messages.
 
 /// Joins as many whole names as fit into `width` characters, at least one, and counts the others.
-#[doc(hidden)]
 pub fn name_list(names: &[impl AsRef<str>], width: usize) -> String {
     let mut list = String::new();
     for (index, name) in names.iter().map(AsRef::as_ref).enumerate() {

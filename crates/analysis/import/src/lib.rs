@@ -36,7 +36,6 @@ mod ignored;
 mod impala_defaults;
 mod importer;
 mod inputs;
-pub mod internal;
 mod inventory;
 mod json;
 mod kafka;
@@ -72,19 +71,24 @@ mod yarn;
 mod zoo_cfg;
 
 pub use builtin::IMPORTER;
+pub use containers::{NEXT_FILE, Operation, Spelling, spell};
 pub use convert::Imported;
-use coverage::Coverage;
+pub use copies::{CheckedCopy, copies, prefer_copy};
+pub use coverage::{
+    ASSUMED_SERVER, AssumedServers, Coverage, EPHEMERAL_STORAGE, MINIMUM_COUNT, Manager, NO_SEEDS,
+    OPENSEARCH, SET_BY_SCRIPT, STAND_IN, UnassessedService, ZEN_DISCOVERY,
+};
+pub use discover::BROKEN_LINK;
 pub use discover::{
     ARCHIVE_SEPARATOR, ENTRIES_MAX, FolderReader, PathImport, SkippedFile, import_paths,
     is_scenario,
 };
-#[doc(hidden)]
 pub use display::name_list;
 pub use elasticsearch::ELASTICSEARCH_IMPORTER;
 pub use files::Files;
-#[doc(hidden)]
 pub use fingerprint::fingerprint;
 pub use flags::HOSTS;
+pub use flags::INVENTORY;
 use hadr_scenario::aliases::internal_name;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::FileReader;
@@ -92,10 +96,16 @@ use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
+pub use inventory::{
+    Basis, Contradiction, Fact, Fate, Guess, Inventory, Location, SimulatedServer, StandIn,
+};
 pub use kafka::KAFKA_IMPORTER;
 pub use krb5::KRB5_IMPORTER;
 pub use kubernetes::KUBERNETES_IMPORTER;
+pub use kubernetes::LIVENESS_TIMEOUT;
+pub use pasting::{Paste, import_pasted};
 pub use raw_settings::MISSING_ROOT;
+pub use secrets::REDACTED;
 pub use secrets::printable_value;
 
 /// Imports configuration files as a scenario, using this crate's [`IMPORTER`].

@@ -3,8 +3,8 @@
 //! No figure here may exceed what the simulation with the shared recovery arithmetic reports, or
 //! the search would prune a plan that works.
 
-use hadr_campaign::internal::{STREAM_LAG, seconds, transfer_time, whole};
 use hadr_campaign::recovery::FailureClass;
+use hadr_campaign::{STREAM_LAG, seconds, transfer_time, whole};
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;

@@ -3,16 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::internal::whole;
 use hadr_campaign::recovery::Seconds;
+use hadr_campaign::whole;
 use hadr_systems::notes::{Note, NoteKind};
 
 use crate::arithmetic::Deployment;
 use crate::choice::Resumption;
 use crate::conflicts::limit;
 use crate::cost::{ApplicationBill, Bill};
-use crate::design::System;
-use crate::design::{Setting, real_settings};
+use crate::design::{Setting, System, real_settings};
 use crate::estate::{Estate, ExistingBackup, Measure, SiteKind, Target};
 use crate::finalist::{Finalist, Part};
 use crate::links::{link_cost, shipping_price};

@@ -1,6 +1,6 @@
 //! Works out a candidate in full: its intervals, its restore queues and its scenarios.
 
-use hadr_campaign::internal::transfer_time;
+use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
 
 use crate::Disaster;

@@ -3,8 +3,8 @@
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
 use hadr_campaign::cost::CostParts;
-use hadr_campaign::internal::{Basis, Grade};
 use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
+use hadr_campaign::{Basis, Grade};
 use hadr_systems::notes::Notes;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! Adds the plan's own phases to an RTO or RPO that was simulated for one application.
 
-use hadr_campaign::internal::{Basis, CellFigures, basis_of, is_restore};
 use hadr_campaign::recovery::{LabelledPhase, Seconds};
+use hadr_campaign::{Basis, CellFigures, basis_of, is_restore};
 
 use crate::estate::{Measure, Target};
 use crate::finalist::{Added, Computed, Part};

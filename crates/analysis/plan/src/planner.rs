@@ -1,7 +1,7 @@
 //! Alternates between search and simulation until a plan passes or none is left.
 
+use hadr_campaign::BATCH;
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
-use hadr_campaign::internal::BATCH;
 use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::choice::{Candidate, Choice};

@@ -1,7 +1,7 @@
 //! What can still go wrong in a plan that meets its targets.
 
-use hadr_campaign::internal::{Basis, Grade};
 use hadr_campaign::recovery::{FailureClass, Seconds};
+use hadr_campaign::{Basis, Grade};
 use hadr_core::engine::time::SimDuration;
 
 use crate::arithmetic::FIRST_COPY;

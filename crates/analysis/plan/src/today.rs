@@ -1,7 +1,7 @@
 //! Judges the protection that exists today, by the same arithmetic and runs as a plan.
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::internal::figure;
+use hadr_campaign::recovery::Figure;
 use hadr_campaign::recovery::Seconds;
 
 use crate::PlanError;
@@ -117,7 +117,7 @@ fn shortfall_of_copies(finalist: &Finalist<'_>, part: &Part<'_>) -> Option<Short
     let miss = Rejection {
         disaster: Some(computed.disaster),
         measure: Some(measure),
-        figure: figure(computed.figure(measure)),
+        figure: Figure::value(computed.figure(measure)),
         target_s: Some(Seconds(part.targets.limit(measure, computed.disaster.class()))),
         ..part.rejection(finalist.candidate, TargetVerdict::Missed)
     };

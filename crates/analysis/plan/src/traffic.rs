@@ -1,6 +1,6 @@
 //! The one account of what crosses each link. It sizes the links, and limits every transfer.
 
-use hadr_campaign::internal::{seconds, transfer_time};
+use hadr_campaign::{seconds, transfer_time};
 use hadr_core::engine::time::SimDuration;
 
 use crate::arithmetic::{Deployment, from_seconds};

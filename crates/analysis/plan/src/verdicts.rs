@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict, Targets};
-use hadr_campaign::internal::{CellFigures, Grade, next_run_count};
 use hadr_campaign::recovery::{Figure, Seconds};
+use hadr_campaign::{CellFigures, Grade, next_run_count};
 use hadr_core::engine::time::SimDuration;
 
 use crate::arithmetic::Deployment;
@@ -259,7 +259,7 @@ impl Judge<'_> {
         let mut rejection = self.rejection(verdict);
         rejection.measure = Some(Measure::WriteLatency);
         rejection.target_s = Some(Seconds(limit));
-        rejection.figure = p99.map_or(Figure::UNKNOWN, hadr_campaign::internal::figure);
+        rejection.figure = p99.map_or(Figure::UNKNOWN, Figure::value);
         rejection.unknown_because = p99.is_none().then(|| "no write was acknowledged".to_owned());
         Err(Stop::Rejected { part: self.at, constraint: Constraint::WriteLatency(p99), rejection })
     }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use hadr_campaign::internal::transfer_time;
+use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::serialize::text;
 

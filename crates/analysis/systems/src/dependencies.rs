@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_check::internal::sole_servers;
-use hadr_check::{CheckReport, Design};
+use hadr_check::{CheckReport, Design, sole_servers};
 use hadr_scenario::model::ProcessSpec;
 use petgraph::graph::NodeIndex;
 

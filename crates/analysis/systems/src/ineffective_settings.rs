@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::internal::restart::step_key;
+use hadr_core::model::restart::step_key;
 use hadr_core::model::runbook::{FAILBACK, FAILOVER};
 use hadr_hms::service_keys::DISCOVERY;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec};
-use hadr_sites::internal::{SERVICES, Service, parse_list};
 use hadr_sites::keys::{MOVES_ADDRESSES, NAME_TTL, NAMESERVICES, STALE_HOSTS, STALE_TTL};
+use hadr_sites::{SERVICES, Service, parse_list};
 
 use crate::simplifications::Plan;
 

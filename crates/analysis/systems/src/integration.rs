@@ -1,6 +1,6 @@
 //! Describes what hadr's commands know about a built-in system, beyond its model.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 use hadr_core::model::existing_data::DataAudit;
 use hadr_core::model::{Placed, System};
 use hadr_import::Importer;

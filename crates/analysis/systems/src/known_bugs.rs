@@ -1,16 +1,16 @@
 //! The known upstream bugs that the patched profiles fix, by name.
 
 use hadr_core::model::BugSpec;
-use hadr_runner::internal::FIX;
+use hadr_runner::FIX;
 use hadr_scenario::Scenario;
 
 /// The fixes, by a role that runs the affected code.
 const FIXES: [(&str, &[&[BugSpec]]); 5] = [
-    ("zookeeper", &[hadr_zookeeper::internal::FIXES]),
-    ("namenode", &hadr_hdfs::internal::FIXES),
-    ("resourcemanager", &[&[hadr_yarn::internal::FIX]]),
-    ("metastore", &[&[hadr_hms::internal::FIX]]),
-    ("etcd", &[&[hadr_etcd::internal::FIX]]),
+    ("zookeeper", &[hadr_zookeeper::FIXES]),
+    ("namenode", &hadr_hdfs::FIXES),
+    ("resourcemanager", &[&[hadr_yarn::FIX]]),
+    ("metastore", &[&[hadr_hms::FIX]]),
+    ("etcd", &[&[hadr_etcd::FIX]]),
 ];
 
 fn bugs_of(fixes: &'static [&'static [BugSpec]]) -> impl Iterator<Item = BugSpec> {

@@ -19,7 +19,7 @@ pub mod simplifications;
 mod tests;
 pub mod tuning;
 
-use hadr_campaign::internal::{BuiltinFacts, Facts};
+use hadr_campaign::{BuiltinFacts, Facts};
 use hadr_check::{CheckReport, Design, Family};
 use hadr_core::model::System;
 use hadr_import::Importer;
@@ -101,12 +101,12 @@ const HYPOTHETICAL: &[System] = &[
 ];
 
 inventory::submit!(Rules(CONSEQUENCES));
-inventory::submit!(hadr_runner::internal::HypotheticalSystems(HYPOTHETICAL));
+inventory::submit!(hadr_runner::HypotheticalSystems(HYPOTHETICAL));
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
 inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[
     hadr_research::pbft::add_byzantine_layer,
     hadr_kerberos::add_security,
-    hadr_sites::internal::add_address_cache,
+    hadr_sites::add_address_cache,
     hadr_sites::add_lease_holder,
     hadr_sites::add_firewall,
 ]));
@@ -126,11 +126,11 @@ inventory::submit!(BuiltinFacts {
 
 inventory::submit!(&crate::server_state::Builtin as &dyn hadr_status::Inspector);
 inventory::submit!(hadr_status::delivery::CopyFinders(&[
-    hadr_hbase::internal::copy_specs,
-    hadr_hdfs::internal::copy_specs,
-    hadr_hms::internal::copy_specs,
-    hadr_kudu::internal::copy_specs,
-    hadr_rdbms::internal::copy_specs,
+    hadr_hbase::copy_specs,
+    hadr_hdfs::copy_specs,
+    hadr_hms::copy_specs,
+    hadr_kudu::copy_specs,
+    hadr_rdbms::copy_specs,
     crate::copies::mirrors::copy_specs,
 ]));
 

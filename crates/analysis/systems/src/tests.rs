@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::internal::Services;
+use hadr_campaign::Services;
 use hadr_core::model::{ServiceSpec, System};
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 

@@ -14,7 +14,6 @@ use crate::service_level::ServiceLevel;
 #[non_exhaustive]
 pub struct Evidence {
     /// Added after the run, from repeats that are stored separately.
-    #[doc(hidden)]
     #[serde(skip)]
     pub repairs: Repairs,
     /// By service.

@@ -7,14 +7,12 @@ pub mod agreement;
 mod client_gaps;
 pub mod evidence;
 pub mod failover;
-pub mod internal;
 pub mod interval;
 pub mod latency;
 pub mod loss;
 pub mod mean;
 pub mod outage;
 pub mod quantile;
-#[doc(hidden)]
 pub mod repair;
 pub mod service_level;
 pub mod split_brain;
@@ -30,6 +28,7 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, ServiceName};
 pub use loss::Loss;
 pub use outage::{GoodRequest, Outage, Rto};
+use service_level::{Circumstances, ServiceLevel};
 pub use split_brain::{Occurrence, SplitBrain};
 
 /// Measurement settings.
@@ -421,5 +420,64 @@ impl Measures {
 
     fn resource(&mut self, resource: ResourceName) -> Option<&mut split_brain::Tracker> {
         self.resources.get_mut(resource.0 as usize)
+    }
+
+    /// Leaves a client in a lost or isolated site out of the outages. Its writes still count for
+    /// data loss and split brain.
+    pub fn client_stranded(&mut self, client: ProcessId, at: SimTime) {
+        self.stranded.insert(client);
+        self.process_ended(client, at);
+        self.silences.iter_mut().for_each(|tracker| tracker.forget(client));
+    }
+
+    /// Counts a stranded client again after its next good request.
+    pub fn client_reconnected(&mut self, client: ProcessId) {
+        self.stranded.on_reconnected(client);
+    }
+
+    /// Counts a stranded client again at once, because no client outside its site is left.
+    pub fn client_needed(&mut self, client: ProcessId) {
+        self.stranded.remove(client);
+    }
+
+    pub fn is_stranded(&self, client: ProcessId) -> bool {
+        self.stranded.contains(client)
+    }
+
+    /// Returns the client's unaudited writes that were acknowledged up to `until`.
+    pub fn unaudited_writes(&self, client: ProcessId, until: SimTime) -> Vec<OpId> {
+        self.losses.iter().flat_map(|loss| loss.unaudited(client, until)).collect()
+    }
+
+    /// Adds a write that the history does not mark as one. Call in the order of acknowledgement.
+    /// `is_present` is `None` if the audit could not tell.
+    pub fn add_audited_write(
+        &mut self,
+        service: ServiceName,
+        op: OpId,
+        acknowledged_at: SimTime,
+        is_present: Option<bool>,
+    ) {
+        let loss = &mut self.losses[service.0 as usize];
+        loss.on_invoked(op, 0);
+        loss.on_ended(acknowledged_at, op, Outcome::Served);
+        if let Some(is_present) = is_present {
+            loss.on_audited(op, is_present);
+        }
+    }
+
+    /// Measures a service against the service level.
+    pub fn service_level(
+        &self,
+        service: ServiceName,
+        run: &Circumstances,
+        end: SimTime,
+    ) -> ServiceLevel {
+        self.services[service.0 as usize].clone().service_level(run, end)
+    }
+
+    /// Whether some service has served requests before, but none since `since`.
+    pub fn has_silent_service(&self, since: SimTime) -> bool {
+        self.services.iter().any(|service| service.served_last().is_some_and(|at| at < since))
     }
 }

@@ -5,7 +5,7 @@ use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 
 /// Default time allowed for recovery after the last fault heals.
-pub(super) const GRACE: SimDuration = SimDuration::from_secs(600);
+pub const GRACE: SimDuration = SimDuration::from_secs(600);
 
 /// The deadline of a liveness condition.
 #[derive(Clone, Copy, Debug)]

@@ -9,7 +9,6 @@ mod checkers;
 pub mod copies;
 mod deadline;
 mod formats;
-pub mod internal;
 mod invariants;
 pub mod log;
 mod members;
@@ -29,16 +28,19 @@ mod writers;
 use std::sync::Arc;
 
 use checkers::Checkers;
-use deadline::{Deadline, GRACE};
+use deadline::Deadline;
+pub use deadline::GRACE;
 use formats::Formats;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, Position, ResourceName, ServiceName, Term};
-#[doc(hidden)]
 pub use notation::Notation;
+pub use runbook::steps::{Action as RunbookAction, RunbookStep, StepLog, StepSpan};
+pub use runbook::{DIVERGENCE, Replication};
 pub use verdict::{Gap, Verdict, Violation};
+pub use writers::events::is_write_event;
 
 /// A property that is checked in every run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -263,7 +265,6 @@ impl Oracle {
     }
 
     /// Sets how messages print the positions and terms of each resource, by `ResourceName`.
-    #[doc(hidden)]
     pub fn with_notations(mut self, notations: Arc<[Notation]>) -> Oracle {
         self.findings.notations = notations;
         self
@@ -310,6 +311,25 @@ impl Oracle {
         violations.extend(lesser);
         (violations, gaps)
     }
+
+    /// The log positions that a violation concerns, if it is found in a run that ends at `end`.
+    pub fn cited_positions(mut self, end: SimTime, violation: &Violation) -> Vec<Position> {
+        self.checkers.finish(end, &mut self.findings);
+        let mut all = self.findings.violations.iter().zip(self.findings.cited);
+        all.find(|(found, _)| *found == violation).map(|(_, cited)| cited).unwrap_or_default()
+    }
+
+    /// Tolerates the loss of unreplicated writes in a site failover, and checks for divergence.
+    /// `services` is in the order of `ServiceName`.
+    pub fn check_runbooks(&mut self, services: impl IntoIterator<Item = Replication>) {
+        self.findings.runbook =
+            Some(Box::new(runbook::RunbookChecker::new(services.into_iter().collect())));
+    }
+}
+
+/// Truncates a time for a message.
+pub const fn to_milliseconds(at: SimTime) -> SimTime {
+    SimTime::from_nanos(at.as_nanos() - at.as_nanos() % 1_000_000)
 }
 
 /// Runs one checker over `events`, spaced one second apart and numbered from 1.

@@ -19,7 +19,6 @@ pub enum Notation {
 
 impl Notation {
     /// Formats a position with its unit.
-    #[doc(hidden)]
     pub fn position(self, Position(position): Position) -> String {
         match self {
             Notation::Zxid => format!("zxid {position:#x}"),
@@ -30,7 +29,6 @@ impl Notation {
     }
 
     /// Formats a term with its unit.
-    #[doc(hidden)]
     pub fn term(self, Term(term): Term) -> String {
         match self {
             Notation::Zxid | Notation::Txid => format!("epoch {term}"),
@@ -40,7 +38,6 @@ impl Notation {
 
     /// Formats the position in a response to a client. The history does not say which log that
     /// belongs to, so there is no unit. Values that may be zxids are printed in hexadecimal.
-    #[doc(hidden)]
     pub fn response_position(Position(position): Position) -> String {
         if position >> 32 == 0 {
             format!("position {position}")

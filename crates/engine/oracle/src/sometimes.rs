@@ -41,7 +41,6 @@ const fn goal(event: &HistoryEvent) -> Option<usize> {
 
 /// Tracks the goals reached by one run.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Sometimes {
     pub reached: Reached,
     /// The last position stored by each replica.
@@ -50,7 +49,6 @@ pub struct Sometimes {
 
 impl Sometimes {
     #[inline(always)]
-    #[doc(hidden)]
     pub fn observe(&mut self, by: ProcessId, event: &HistoryEvent) {
         if let HistoryEvent::Noted { name, .. } = *event {
             self.reached.events.insert(name);
@@ -71,8 +69,6 @@ impl Sometimes {
 pub struct Reached {
     goals: OrdSet<&'static str>,
     events: OrdSet<EventName>,
-    /// Carried for `Record::evidence`, because the released `Record` cannot gain a field.
-    pub(crate) evidence: hadr_measure::evidence::Evidence,
 }
 
 impl Reached {

@@ -35,11 +35,9 @@ impl Observation {
         let other = match (earlier.by == self.by, earlier.at == self.at) {
             (false, _) => format!("{}'s {} state", findings.process(earlier.by), medium(earlier)),
             (true, true) => format!("its {} state", medium(earlier)),
-            (true, false) => format!(
-                "its {} state at {} s",
-                medium(earlier),
-                crate::internal::to_milliseconds(earlier.at)
-            ),
+            (true, false) => {
+                format!("its {} state at {} s", medium(earlier), crate::to_milliseconds(earlier.at))
+            }
         };
         format!("{}'s {} state differs from {other}", findings.process(self.by), medium(self))
     }

@@ -8,7 +8,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term};
-use hadr_core::internal::log_line;
+use hadr_core::log_line;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -10,9 +10,8 @@ use hadr_core::engine::random::rng::{
 use hadr_core::engine::storage::disk::DiskOptions;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::engine::world::{Contention, HostOptions, ProcessOptions, World};
-use hadr_core::internal::programs;
 use hadr_core::model::decorator::decorate;
-use hadr_core::model::{Build, Names, Placed, Population, Registry};
+use hadr_core::model::{Build, Names, Placed, Population, Registry, programs};
 use hadr_faults::Kind;
 use hadr_scenario::model::{Cpu, Restart};
 use hadr_scenario::{Scenario, model};
@@ -184,7 +183,7 @@ pub(super) fn assemble(
         model_lease = model_lease.max(model.lease());
         world.install(placed.process, decorate(model, placed, &population));
     }
-    let mut bugs = scenario.plants.iter().filter(|bug| !bug.starts_with(crate::internal::FIX));
+    let mut bugs = scenario.plants.iter().filter(|bug| !bug.starts_with(FIX));
     if let Some(bug) = bugs.find(|bug| is_absent(bug, &population, registry)) {
         return Err(format!("cannot inject {bug}: this design does not run the affected system"));
     }
@@ -247,3 +246,6 @@ fn is_absent(bug: &str, population: &Population, registry: &Registry) -> bool {
     let systems = population.all().iter().filter_map(|placed| registry.system_of(&placed.built_by));
     !systems.flat_map(|system| system.plants.iter().copied().flatten()).any(|one| one.name == bug)
 }
+
+/// An injected "bug" with this prefix fixes the known upstream bug of that name.
+pub const FIX: &str = "fix:";

@@ -15,7 +15,7 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, Position, ResourceName, Role, Term};
 use hadr_core::model::{Registry, TracepointSpec};
 use hadr_faults::Trigger;
-use hadr_oracle::internal::StepLog;
+use hadr_oracle::StepLog;
 
 /// Size of the feature bitmap.
 const FEATURES: usize = 1 << 16;
@@ -126,6 +126,11 @@ struct Log {
 }
 
 impl Coverage {
+    /// The steps of site failovers and failbacks, in the order in which they began.
+    pub fn runbook_steps(&self) -> &[hadr_oracle::StepSpan] {
+        self.runbook_steps.spans()
+    }
+
     /// `roles` holds the role name of each process.
     pub(super) fn new(roles: &[String], registry: &Registry) -> Coverage {
         let roles: Vec<u64> = roles.iter().map(|role| name_hash(role)).collect();

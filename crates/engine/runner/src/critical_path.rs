@@ -13,7 +13,6 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
 use hadr_core::model::{Operations, Registry};
 use hadr_measure::evidence::TracedPhase;
-use hadr_measure::internal::level_phases;
 use hadr_measure::{Outage, ServiceMeasure};
 use hadr_oracle::Gap;
 use hadr_scenario::vocabulary::{LATENT, REPAIR, START_UP, STILL_FAILING};
@@ -47,7 +46,7 @@ const COMMON_PHASES: [(&str, TracedPhase); 5] = [
 /// The kinds of the phases in `record`, at both levels.
 pub(super) fn phase_kinds(record: &Record, registry: &Registry) -> BTreeMap<String, TracedPhase> {
     let strict = record.services.iter().flat_map(|service| &service.phases);
-    let at_level = record.evidence().services.values().flat_map(level_phases);
+    let at_level = record.evidence.services.values().flat_map(|level| &level.phases[..]);
     let mut seen = BTreeSet::from_iter(strict.map(|phase| phase.name.as_str()));
     seen.extend(at_level.map(|(name, ..)| name.as_str()));
 

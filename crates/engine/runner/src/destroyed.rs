@@ -64,7 +64,7 @@ impl Record {
     /// Returns the data that existed before the run and was destroyed during it.
     pub fn destroyed_data(&self) -> Vec<DestroyedData> {
         let own = self.violations.iter().filter(|found| found.property == DestroyedData::PROPERTY);
-        let counts = &self.evidence().destroyed;
+        let counts = &self.evidence.destroyed;
         if counts.is_empty() {
             return own.filter_map(|found| released_text::destroyed_data(&found.claim)).collect();
         }
@@ -104,7 +104,7 @@ mod tests {
             claim: "any wording".to_owned(),
             evidence: Vec::new(),
         }];
-        record.evidence_mut().destroyed.push(data.to_count());
+        record.evidence.destroyed.push(data.to_count());
         assert_eq!(record.destroyed_data(), [data]);
 
         record.violations.clear();

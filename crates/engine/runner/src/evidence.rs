@@ -1,54 +1,20 @@
-//! Gives access to a record's [`Evidence`].
-//!
-//! The released `Record` cannot gain a field. `reached` is its only field with private contents, so
-//! the evidence travels there. No other module relies on that.
+//! Reads a service's level, and what a run left untested, from a record's evidence.
 
-use hadr_measure::evidence::Evidence;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_oracle::internal::{carried, carried_mut};
-use hadr_oracle::sometimes::Reached;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::record::{Record, ServiceRecord};
 
-pub(crate) fn serialize<S: Serializer>(reached: &Reached, to: S) -> Result<S::Ok, S::Error> {
-    carried(reached).serialize(to)
-}
-
-pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Reached, D::Error> {
-    Evidence::deserialize(from).map(carrying)
-}
-
-fn carrying(evidence: Evidence) -> Reached {
-    let mut reached = Reached::default();
-    *carried_mut(&mut reached) = evidence;
-    reached
-}
-
 impl Record {
-    /// The service levels, and what the run left untested.
-    pub(crate) const fn evidence(&self) -> &Evidence {
-        carried(&self.reached)
-    }
-
-    pub(crate) const fn evidence_mut(&mut self) -> &mut Evidence {
-        carried_mut(&mut self.reached)
-    }
-
-    pub(crate) fn without_coverage(mut self) -> Record {
-        Record { reached: carrying(std::mem::take(self.evidence_mut())), ..self }
-    }
-
     /// When the service was down or degraded. In a run that an earlier release stored, every slow
     /// request counts as down.
     pub fn service_level(&self, service: &ServiceRecord) -> ServiceLevel {
-        let measured = self.evidence().services.get(&service.name).cloned();
+        let measured = self.evidence.services.get(&service.name).cloned();
         measured.unwrap_or_else(|| ServiceLevel::of_outages(&service.measure))
     }
 
     /// Why the service may have been down for longer than this run shows, if it may.
     pub fn missing_evidence(&self, service: &ServiceRecord) -> Option<String> {
-        let level = self.evidence().services.get(&service.name);
+        let level = self.evidence.services.get(&service.name);
         let unobserved = level.map(|level| level.unobserved).filter(|time| !time.is_zero());
         let unobserved = unobserved.map(|time| {
             format!(
@@ -61,14 +27,14 @@ impl Record {
         let recurring = level.filter(|level| level.recurs).map(|_| {
             format!("{} keeps being interrupted, so a longer run would add downtime", service.name)
         });
-        unobserved.or(recurring).or_else(|| self.evidence().pending.first().cloned())
+        unobserved.or(recurring).or_else(|| self.evidence.pending.first().cloned())
     }
 }
 
 #[cfg(test)]
 mod tests {
     use hadr_core::engine::time::{SimDuration, SimTime};
-    use hadr_measure::evidence::{DestroyedCount, NamedEvent};
+    use hadr_measure::evidence::{DestroyedCount, Evidence, NamedEvent};
     use serde_json::Value;
 
     use super::*;
@@ -78,7 +44,7 @@ mod tests {
         let mut record = sample::record();
         let service = &record.services[0];
         let level = (service.name.clone(), record.service_level(service));
-        let evidence = record.evidence_mut();
+        let evidence = &mut record.evidence;
         evidence.services.extend([level]);
         evidence.read_resources = Some(["hdfs/ns1".to_owned()].into());
         evidence.pending.push("a ticket expires".to_owned());
@@ -107,7 +73,7 @@ mod tests {
         let text = serde_json::to_string(&record.clone().without_coverage()).unwrap();
         let stored: Record = serde_json::from_str(&text).unwrap();
         assert_eq!(stored, record);
-        assert_eq!(stored.evidence().named_events.0, record.evidence().named_events.0);
+        assert_eq!(stored.evidence.named_events.0, record.evidence.named_events.0);
     }
 
     #[test]
@@ -115,11 +81,11 @@ mod tests {
         let mut stored = serde_json::to_value(with_evidence()).unwrap();
         assert!(stored.as_object_mut().unwrap().remove("evidence").is_some());
         let record: Record = serde_json::from_str(&Value::to_string(&stored)).unwrap();
-        assert_eq!(*record.evidence(), Evidence::default());
+        assert_eq!(record.evidence, Evidence::default());
     }
 
     #[test]
     fn named_events_are_dropped_with_the_timeline() {
-        assert_eq!(with_evidence().without_timeline().evidence().named_events.0, []);
+        assert_eq!(with_evidence().without_timeline().evidence.named_events.0, []);
     }
 }

@@ -103,8 +103,8 @@ impl Session {
         if self.scenario.finding.is_none() || record.violations.is_empty() {
             copies.report(&mut record.violations, &mut record.gaps);
         }
-        record.evidence_mut().mirror_lags = copies.lags;
-        record.evidence_mut().consumption = self.deliveries.consumption(&self.world);
+        record.evidence.mirror_lags = copies.lags;
+        record.evidence.consumption = self.deliveries.consumption(&self.world);
         self.measure_service_levels(&mut record);
         self.add_final_state(&servers, &mut record);
         super::outage_lines::add_to(&mut record);
@@ -128,14 +128,14 @@ impl Session {
             && record.had_no_impact()
         {
             record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
-            record.evidence_mut().faults_misfired = Some(true);
+            record.evidence.faults_misfired = Some(true);
         }
         for service in &mut record.services {
             let (phases, gaps) = by_service.remove(&service.name).unwrap_or_default();
             service.phases = phases;
             record.gaps.extend(gaps);
         }
-        record.evidence_mut().phase_kinds = Some(phase_kinds(&record, &self.registry));
+        record.evidence.phase_kinds = Some(phase_kinds(&record, &self.registry));
         Objectives::by(&self.scenario).apply_to(&mut record);
         record
     }
@@ -281,8 +281,9 @@ impl Session {
             led_to: Vec::new(), // Set from the trace.
             census: message_counts,
             reached: self.sometimes.reached.clone(),
+            evidence: Default::default(),
         };
-        let evidence = record.evidence_mut();
+        let evidence = &mut record.evidence;
         evidence.faults_misfired = Some(misfired);
         evidence.jobs = self.jobs;
         evidence.named_events = self.timeline.named_events(end);

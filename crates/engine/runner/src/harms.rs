@@ -67,7 +67,7 @@ impl Record {
     /// Whether a holder of the resource answered any read. Otherwise a count of 0 stale reads is
     /// no evidence. Assumed for runs that an earlier release stored.
     pub fn measures_stale_reads_of(&self, resource: &ResourceRecord) -> bool {
-        let read = self.evidence().read_resources.as_ref();
+        let read = self.evidence.read_resources.as_ref();
         0 < resource.found.stale_reads || read.is_none_or(|all| all.contains(&resource.resource))
     }
 

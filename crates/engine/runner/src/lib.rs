@@ -19,7 +19,6 @@ mod harms;
 mod history_log;
 mod hypothetical;
 mod injector;
-pub mod internal;
 mod job_totals;
 pub mod lineage;
 pub mod livelock;
@@ -28,14 +27,13 @@ pub mod monitor;
 pub mod objectives;
 mod outage_lines;
 mod overwrites;
-#[doc(hidden)]
 pub mod pending;
 pub mod piped;
+mod properties;
 mod real_size;
 pub mod record;
 mod released_text;
 mod replication;
-#[doc(hidden)]
 pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
@@ -54,11 +52,11 @@ mod twins;
 pub mod warm;
 pub mod write_latency;
 
-pub use assemble::check_commands;
+pub use assemble::{FIX, check_commands};
 pub use finish::Watched;
-#[doc(hidden)]
 pub use hypothetical::is_hypothetical;
 pub use lineage::Lineage;
+pub use properties::{COMPLETION, is_known_property, properties};
 pub use record::Record;
 pub use search::CheckedRun;
 pub use session::{Session, Watch};
@@ -66,3 +64,7 @@ pub use shared_prefix::SharedPrefix;
 pub use trace::Trace;
 
 pub use crate::piped::ProgramFailed;
+pub use hadr_pipe::stop_programs;
+pub use hypothetical::HypotheticalSystems;
+pub use sequel::{Prefix, Sequel};
+pub use server_state::mechanisms::Mechanism;

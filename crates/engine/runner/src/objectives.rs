@@ -337,7 +337,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
     if is_missed_by_old_data(objective, record) {
         return Some(None);
     }
-    let level = record.evidence().services.get(objective.service.as_deref().unwrap_or(first));
+    let level = record.evidence.services.get(objective.service.as_deref().unwrap_or(first));
     let unnoticed = level.and_then(ServiceLevel::unnoticed_outage);
     let about = record.services.iter().filter(|service| applies_to(objective, service));
     let losses = about.filter_map(|service| service.measure.loss);
@@ -387,7 +387,7 @@ fn copies_of<'a>(
     objective: &'a Objective,
 ) -> impl Iterator<Item = &'a MirrorLag> {
     let limit = objective.of_copy();
-    record.evidence().mirror_lags.iter().filter(move |lag| {
+    record.evidence.mirror_lags.iter().filter(move |lag| {
         limit.is_some_and(|it| it.copy.is_none_or(|name| name == lag.mirror || name == lag.role()))
     })
 }

@@ -3,7 +3,9 @@
 
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::EventName;
 use hadr_faults::Kind;
+use hadr_measure::evidence::{Evidence, NamedEvent, TracedPhase};
 pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
 use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
@@ -59,8 +61,11 @@ pub struct Record {
     /// Message counts by kind and process pair, most frequent first. Empty unless requested.
     pub census: Vec<MessageCountRow>,
     /// The coverage goals reached. They are not serialised.
-    #[serde(default, rename = "evidence", with = "crate::evidence")]
+    #[serde(skip)]
     pub reached: Reached,
+    /// The service levels, and what the run left untested.
+    #[serde(default)]
+    pub evidence: Evidence,
 }
 
 impl Record {
@@ -74,7 +79,7 @@ impl Record {
     /// Commands and supervisors may be mere setup, so they count only if there are no other faults.
     pub fn faults_were_ineffective(&self) -> bool {
         let by_message = || self.gaps.iter().any(released_text::is_misfire);
-        if self.evidence().faults_misfired.unwrap_or_else(by_message) {
+        if self.evidence.faults_misfired.unwrap_or_else(by_message) {
             return true;
         }
         let failures: Vec<_> = self.faults.iter().filter(|fault| fault.is_failure()).collect();
@@ -110,7 +115,7 @@ impl Record {
     ///
     /// Unlike [`Self::first_fault_at`], which tells a reader where the timeline becomes eventful,
     /// this skips a command that precedes the failure, and works on runs without a timeline.
-    pub(crate) fn disaster_start(&self) -> Option<SimTime> {
+    pub fn disaster_start(&self) -> Option<SimTime> {
         let times = |is_wanted: fn(&FaultRecord) -> bool| {
             self.faults.iter().filter(move |fault| is_wanted(fault)).filter_map(|fault| fault.at)
         };
@@ -261,10 +266,39 @@ impl Record {
         Verdict::of(self.violations.clone(), self.gaps.clone())
     }
 
+    /// The faults that break or overload something, as opposed to commands and supervisors.
+    pub fn failures(&self) -> impl Iterator<Item = &FaultRecord> + Clone {
+        self.faults.iter().filter(|fault| fault.is_failure())
+    }
+
+    /// The operator commands among the faults.
+    pub fn commands(&self) -> impl Iterator<Item = &FaultRecord> + Clone {
+        self.faults.iter().filter(|fault| fault.is_command())
+    }
+
+    /// What the service waited for in one of the record's phases.
+    pub fn phase_kind(&self, phase: &Phase) -> TracedPhase {
+        match &self.evidence.phase_kinds {
+            Some(kinds) => kinds.get(&phase.name).copied().unwrap_or(TracedPhase::Protocol),
+            None => released_text::phase_kind(&phase.name),
+        }
+    }
+
+    /// The occurrences of a model's event, in time order. Empty unless the run has a full timeline.
+    pub fn events_named(&self, name: EventName) -> impl Iterator<Item = &NamedEvent> {
+        let events = self.evidence.named_events.0.iter();
+        events.filter(move |event| EventName::named(&event.name) == name)
+    }
+
+    /// Drops the coverage goals, which are not stored.
+    pub(crate) fn without_coverage(self) -> Record {
+        Record { reached: Reached::default(), ..self }
+    }
+
     /// Drops the timelines and message counts, which campaigns do not keep.
     pub fn without_timeline(mut self) -> Record {
-        self.evidence_mut().named_events.0 = Vec::new();
-        self.evidence_mut().request_errors.0 = Vec::new();
+        self.evidence.named_events.0 = Vec::new();
+        self.evidence.request_errors.0 = Vec::new();
         let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
         Record { timeline, led_to, census, ..self }
     }

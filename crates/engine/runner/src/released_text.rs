@@ -91,7 +91,7 @@ mod tests {
         let gaps = vec![Gap::Unseen { what: CUT_SHORT[1].to_owned() }];
         for (gaps, misfired) in [(gaps, false), (Vec::new(), true)] {
             let mut record = Record { gaps, ..sample::record() };
-            record.evidence_mut().faults_misfired = Some(misfired);
+            record.evidence.faults_misfired = Some(misfired);
             assert_eq!(record.faults_were_ineffective(), misfired);
         }
     }

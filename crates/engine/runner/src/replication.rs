@@ -2,10 +2,8 @@
 
 use hadr_core::history::EventName;
 use hadr_core::model::{Names, Registry};
-use hadr_oracle::Oracle;
-use hadr_oracle::internal::{Replication, check_runbooks};
-use hadr_scenario::Scenario;
-use hadr_scenario::internal::fuzzed_runbook;
+use hadr_oracle::{Oracle, Replication};
+use hadr_scenario::{Scenario, fuzzed_runbook};
 
 const DISTCP: Replication = Replication::Copies(EventName::named("distcp/copied"));
 const KUDU_BACKUP: Replication = Replication::Copies(EventName::named("kudu-backup/restored"));
@@ -24,5 +22,5 @@ pub(crate) fn set_up(oracle: &mut Oracle, scenario: &Scenario, registry: &Regist
             _ => Replication::Untracked,
         }
     };
-    check_runbooks(oracle, names.services.iter().map(replication));
+    oracle.check_runbooks(names.services.iter().map(replication));
 }

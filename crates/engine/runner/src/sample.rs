@@ -168,6 +168,7 @@ pub fn record() -> Record {
             line(31_200, "nn2", "message from a stale writer", Weight::Detail),
         ],
         reached: Reached::default(),
+        evidence: Default::default(),
         census: vec![MessageCountRow {
             kind: "QJournalProtocol.journal".into(),
             from: "nn1".into(),

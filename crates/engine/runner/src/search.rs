@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use hadr_core::engine::limits::EVENTS_PER_RUN_MAX;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::trace::TracedMessage;
 use hadr_core::model::Registry;
 use hadr_faults::draw::Misconfigurations;
 use hadr_faults::{Fault, Group, Injection, InjectionOutcome, Kind};
@@ -17,6 +18,7 @@ use super::assemble::check_commands_among;
 use super::coverage::Coverage;
 use super::session::{Session, Watch};
 use super::targets::TargetResolver;
+use crate::Mechanism;
 use crate::deliveries::CATCHES_UP;
 
 /// A run with more events costs as much as fifty others, so it is not extended. For example, a
@@ -235,7 +237,7 @@ impl Session {
         }
         coverage.mechanisms = self.judge_liveness(ended_at, &mut violations, &mut gaps);
         let abort = self.mechanism_of_abort();
-        coverage.mechanisms.extend(abort.map(|mechanism| (crate::internal::COMPLETION, mechanism)));
+        coverage.mechanisms.extend(abort.map(|mechanism| (crate::COMPLETION, mechanism)));
         violations.extend(livelock);
         if is_clean && violations.is_empty() {
             copies.report(&mut violations, &mut gaps);
@@ -263,5 +265,24 @@ impl Session {
             given_up: self.world.limit_hit().is_some(),
             history_digest,
         }
+    }
+}
+
+impl CheckedRun {
+    /// The mechanisms that can explain the violation of `property`.
+    pub fn mechanisms(&self, property: &str) -> impl Iterator<Item = Mechanism> {
+        let all = self.behaviour.mechanisms.iter();
+        all.filter(move |(violated, _)| *violated == property).map(|(_, mechanism)| *mechanism)
+    }
+}
+
+impl Session {
+    /// The messages that a fork of this session sends within `duration` under these faults.
+    pub fn messages_sent(&self, plan: &[Fault], duration: SimDuration) -> Vec<TracedMessage> {
+        let mut run = self.clone();
+        run.world.trace();
+        run.add_faults(plan);
+        run.advance(self.now() + duration);
+        run.world.traced_messages()
     }
 }

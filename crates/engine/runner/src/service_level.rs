@@ -6,7 +6,6 @@ use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{EventName, ServiceName};
-use hadr_measure::internal::{service_level, set_level_phases};
 use hadr_measure::service_level::{Bypass, Circumstances, ServiceLevel};
 
 use crate::critical_path::PathAnalyser;
@@ -44,7 +43,7 @@ impl Session {
                 continue;
             };
             let run = self.circumstances(name, record);
-            let mut level = service_level(&self.measures, id, &run, record.ended_at);
+            let mut level = self.measures.service_level(id, &run, record.ended_at);
 
             let service = &mut record.services[index];
             for (from, to) in self.periods_without_clients(name, record.ended_at) {
@@ -63,14 +62,14 @@ impl Session {
             }
             let phases = self.interruption_phases(service, &level).into_iter();
             let phases = phases.map(|phase| (phase.name, phase.span, phase.parts));
-            set_level_phases(&mut level, phases.collect());
+            level.phases = phases.collect();
 
             let changes = record.faults.iter().flat_map(|fault| [fault.at, fault.until]);
             level.recurs = service.measure.rto.censored()
                 && recurs(&level, changes.flatten().max(), record.ended_at);
 
             let lacks_evidence = level.recurs || !level.unobserved.is_zero();
-            record.evidence_mut().services.insert(name.clone(), level);
+            record.evidence.services.insert(name.clone(), level);
             // A finding tests one property, whatever the fuzzer did to the clients.
             if lacks_evidence && self.scenario.finding.is_none() {
                 let reason = record.missing_evidence(&record.services[index]);

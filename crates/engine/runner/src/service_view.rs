@@ -1,7 +1,6 @@
 //! Restates a record at the service level, so that one set of statistics serves both levels.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_measure::internal::level_phases;
 use hadr_measure::service_level::{Interruption, ServiceLevel};
 
 use crate::record::{Outage, Phase, Record, Rto, ServiceRecord};
@@ -16,7 +15,7 @@ impl Record {
     pub fn at_service_level(&self) -> Record {
         let mut record = self.clone();
         for service in &mut record.services {
-            if let Some(level) = self.evidence().services.get(&service.name) {
+            if let Some(level) = self.evidence.services.get(&service.name) {
                 restate(service, level);
             }
         }
@@ -30,12 +29,9 @@ fn restate(service: &mut ServiceRecord, level: &ServiceLevel) {
         let (strict, worst) = (service.measure.outages[strict], level.interruptions[worst]);
         worst.from <= strict.onset && worst.to == strict.to
     });
-    if level.rto() != service.measure.rto && !(outage_within && level_phases(level).is_empty()) {
-        let own = level_phases(level).iter().cloned().map(|(name, span, parts)| Phase {
-            name,
-            span,
-            parts,
-        });
+    if level.rto() != service.measure.rto && !(outage_within && level.phases.is_empty()) {
+        let own =
+            level.phases.iter().cloned().map(|(name, span, parts)| Phase { name, span, parts });
         service.phases = own.collect();
     }
 

@@ -12,9 +12,6 @@ use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::engine::world::World;
 use hadr_core::model::{Placed, Population, Registry};
-use hadr_measure::internal::{
-    client_needed, client_reconnected, client_stranded, is_stranded, unaudited_writes,
-};
 use hadr_scenario::Scenario;
 
 use crate::Session;
@@ -109,7 +106,7 @@ impl Session {
         let is_cut_off = |client: &Client| self.injector.cuts_off(&client.rack, &self.world);
         let can_observe = |client: &&Client| {
             self.world.is_alive(client.process)
-                && !is_stranded(&self.measures, client.process)
+                && !self.measures.is_stranded(client.process)
                 && !is_cut_off(client)
         };
 
@@ -148,14 +145,14 @@ impl Session {
         let (now, mut stranded) = (self.now(), Vec::new());
         for Situation { client, is_cut_off, has_observer } in self.situations() {
             if !has_observer {
-                client_needed(&mut self.measures, client);
+                self.measures.client_needed(client);
             } else if is_cut_off {
-                if !is_stranded(&self.measures, client) {
+                if !self.measures.is_stranded(client) {
                     stranded.push(self.world.process_name(client));
                 }
-                client_stranded(&mut self.measures, client, now);
+                self.measures.client_stranded(client, now);
             } else {
-                client_reconnected(&mut self.measures, client);
+                self.measures.client_reconnected(client);
             }
         }
 
@@ -172,7 +169,7 @@ impl Session {
         let mut situations = self.situations();
         situations.retain(|situation| situation.has_observer);
         let needs_restart = |it: &&Situation| {
-            is_stranded(&self.measures, it.client) || !self.world.is_alive(it.client)
+            self.measures.is_stranded(it.client) || !self.world.is_alive(it.client)
         };
         let restarted = Vec::from_iter(situations.iter().filter(needs_restart).copied());
 
@@ -198,7 +195,7 @@ impl Session {
         }
 
         for Situation { client, .. } in situations {
-            for op in unaudited_writes(&self.measures, client, self.world.started_at(client)) {
+            for op in self.measures.unaudited_writes(client, self.world.started_at(client)) {
                 self.world.write_file(client, FileName(EARLIER_WRITE, op.0), EmptyFile);
             }
         }

@@ -9,7 +9,7 @@ use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, HistoryEvent, Role};
-use hadr_core::internal::log_lines;
+use hadr_core::log_lines;
 use hadr_core::model::{EventSpec, Names, Registry};
 use hadr_measure::evidence::{NamedEvent, TimelineData};
 use hadr_status::delivery::is_delivery;
@@ -99,7 +99,7 @@ impl Timeline {
             HistoryEvent::Noted { name, .. } if crate::overwrites::is_overwrite_event(name) => {
                 return;
             }
-            HistoryEvent::Noted { name, .. } if hadr_oracle::internal::is_write_event(name) => {
+            HistoryEvent::Noted { name, .. } if hadr_oracle::is_write_event(name) => {
                 return;
             }
             HistoryEvent::Noted { name, .. } => {

@@ -3,7 +3,6 @@
 //! Files are parsed into trees with source positions, so that diagnostics can give a line and
 //! column.
 
-#[doc(hidden)]
 pub mod aliases;
 pub mod assumptions;
 pub mod backup;
@@ -12,30 +11,34 @@ pub mod definition;
 mod disaster;
 pub mod disk_space;
 mod fault_space;
-#[doc(hidden)]
 pub mod ignored;
-pub mod internal;
 mod leader;
 mod mode;
 pub mod model;
-#[doc(hidden)]
 pub mod neutral_targets;
 pub mod reader;
 pub mod recovery;
-#[doc(hidden)]
 pub mod redact;
 mod releases;
-#[doc(hidden)]
 pub mod serialize;
 mod shrink;
 pub mod syntax;
 pub mod vocabulary;
-#[doc(hidden)]
 pub mod warm_up;
 
+pub use data_damage::{DataDamage, corruption_delay};
+pub use fault_space::smallest_group;
 pub use model::{Disaster, Scenario};
 pub use reader::raw_settings::{RawSetting, SourceSpan};
 pub use reader::read::{Document, Loaded, load};
+pub use reader::request::{Reading, Request};
+pub use reader::runbook::{RunbookList, client_restart_time, fuzzed_runbook};
+pub use reader::upstream_values::{
+    NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+};
+pub use releases::later_keys::SettingScope;
+pub use releases::repurposed::{FIRST_MEANING_NOTE, FirstMeaning, first_meaning_name};
 pub use syntax::diagnostic::Diagnostic;
+pub use syntax::lookalikes::lookalike_error;
 pub use syntax::source::FileReader;
 pub use vocabulary::Vocabulary;

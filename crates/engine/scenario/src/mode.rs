@@ -10,7 +10,6 @@ use crate::model::Scenario;
 const SPARSE: &str = "run.sparse";
 const BACK_OFF: &str = "run.probes-back-off";
 
-#[doc(hidden)]
 impl Scenario {
     /// Whether idle heartbeats are omitted while the cluster is steady.
     pub fn is_sparse(&self) -> bool {

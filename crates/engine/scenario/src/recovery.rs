@@ -95,6 +95,13 @@ pub struct ColdStandby {
 }
 
 impl Scenario {
+    /// Removes the data volumes, recovery times and backups, which change no simulated event.
+    pub fn clear_computed_inputs(&mut self) {
+        self.sizes.retain(|name, _| {
+            !ALL.contains(&name.as_str()) && !name.starts_with(crate::backup::PREFIX)
+        });
+    }
+
     /// The data volumes and bandwidths that the scenario sets.
     pub fn data_volumes(&self) -> DataVolumes {
         let size = |name: &str| self.sizes.get(name).copied();

@@ -36,7 +36,6 @@ pub fn list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
 }
 
 /// Like [`list`] with standard names, for commands that are shown to users.
-#[doc(hidden)]
 pub fn standard_list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
     list_in(faults, vocabulary, Spelling::Standard)
 }

@@ -2,10 +2,10 @@
 
 use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::status_scrape::scrape_status;
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, Role};
-use hadr_core::internal::status_scrape::scrape_status;
 use hadr_core::model::Population;
 
 use crate::Report;

@@ -5,7 +5,7 @@ use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::random::rng::Purpose;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
-use hadr_core::internal::true_time;
+use hadr_core::true_time;
 use hadr_pipe::{Conversation, SystemCall, SystemCalls};
 use serde::Deserialize;
 use serde_json::{Value, json};

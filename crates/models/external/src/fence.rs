@@ -6,8 +6,8 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Interface, Tag};
 use hadr_core::engine::time::{Monotonic, SimDuration};
-use hadr_core::internal::programs::EXTERNAL_ROLE;
 use hadr_core::model::CommandSpec;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use serde_json::{Value, json};
 
 use crate::events::{FENCED, note};

@@ -8,7 +8,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Interface;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::engine::world::World;
-use hadr_core::internal::programs::EXTERNAL_ROLE;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use serde::Serialize;
 
 /// Lets a new client try every server, one of which may be silent.

@@ -6,7 +6,7 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::internal::true_time;
+use hadr_core::true_time;
 
 pub(crate) const TICK: u32 = 0x30;
 const INTERVAL: SimDuration = SimDuration::from_millis(500);

@@ -4,7 +4,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::Process;
 use hadr_core::engine::process::Interface;
 use hadr_core::history::Role;
-use hadr_core::internal::programs::{self, EXTERNAL_ROLE};
+use hadr_core::model::programs::{self, EXTERNAL_ROLE};
 use hadr_core::model::{
     Build, ClientSpec, InterfaceSpec, KeySection, Operations, Placed, RoleSpec, SelectionRule,
     SelectorSpec, ServiceSpec, System,

@@ -7,7 +7,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::internal::true_time;
+use hadr_core::true_time;
 use serde_json::{Value, json};
 
 use crate::events::{DECIDED, WRITE_DECIDED, note};

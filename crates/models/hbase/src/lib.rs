@@ -10,7 +10,6 @@ mod cluster;
 mod commands;
 mod daemon;
 mod events;
-pub mod internal;
 pub mod keys;
 mod master;
 mod names;
@@ -25,6 +24,8 @@ mod tags;
 mod tests;
 mod wire;
 mod zk;
+
+pub use replication::copies::copy_specs;
 
 /// What other systems need to keep rows in HBase.
 pub mod api {

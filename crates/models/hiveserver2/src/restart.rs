@@ -4,7 +4,7 @@
 //! open: they stay on a server that still answers, and wait for a silent one without a time limit.
 
 use hadr_core::engine::{Ctx, Input, Process, SimDuration, Tag};
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
+use hadr_core::model::restart::{RestartEvent, RestartListener};
 
 use crate::jdbc::HiveConnection;
 

@@ -14,13 +14,11 @@ mod compactor;
 mod copies;
 #[cfg(test)]
 mod exhaustive;
-#[doc(hidden)]
 pub mod existing_data;
 mod handler;
 mod housekeeping;
 mod insert_audit;
 mod inserts;
-pub mod internal;
 pub mod keys;
 mod local;
 mod object_store;
@@ -28,10 +26,20 @@ mod repl;
 mod row_store;
 mod script;
 mod server;
-#[doc(hidden)]
 pub mod service_keys;
 pub mod system;
 mod token_store;
 mod txns;
 mod warehouse;
 mod write_trace;
+
+pub use copies::copy_specs;
+pub use token_store::{StoreKind, TokenAnswer, TokenCall, TokenStore, uses_token};
+
+/// The fix of the patched profile, so that the fuzzer can name the bug behind a failure.
+pub const FIX: hadr_core::model::BugSpec = hadr_core::model::BugSpec {
+    name: "fix:metastore-keeps-dead-connection",
+    entry: "",
+    difficulty: hadr_core::protocol::Difficulty::F2,
+    meaning: "a Metastore session keeps a dead database connection",
+};

@@ -262,7 +262,7 @@ pub(super) fn handler_options(
     let databases = databases(build.population, placed)?;
     let shared = (event_log(build, placed.group.as_deref()), rules(build));
     let mut options = HmsOptions::read(&placed.config, databases, shared, base_kind)?;
-    options.sessions_stick &= !build.is_injected(crate::internal::FIX.name);
+    options.sessions_stick &= !build.is_injected(crate::FIX.name);
     Ok(options)
 }
 

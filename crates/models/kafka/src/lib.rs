@@ -11,7 +11,6 @@ pub mod client_keys;
 mod cluster;
 mod commands;
 mod events;
-#[doc(hidden)]
 pub mod existing_data;
 pub mod keys;
 mod kraft;

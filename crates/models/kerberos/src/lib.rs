@@ -16,5 +16,4 @@ mod ticket;
 mod wire;
 
 pub use placement::add_security;
-#[doc(hidden)]
 pub use placement::realm_of;

@@ -5,7 +5,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Process, SimDuration};
 use hadr_core::model::{Placed, Population, Registry};
 use hadr_hdfs::keys::security::{HTTP_POLICY, USES_TOKEN};
-use hadr_hms::internal::TokenStore;
+use hadr_hms::TokenStore;
 use hadr_hms::service_keys::{METASTORE_SSL, SERVER2_SSL};
 
 use crate::kdc_comm::Krb5Conf;

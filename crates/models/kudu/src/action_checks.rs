@@ -2,8 +2,9 @@
 
 use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
-use hadr_raft::internal::{DurabilityCheck, VoterChecks};
-use hadr_raft::{Config, Effect, OpId, Replica, Request, Response, Server};
+use hadr_raft::{
+    Config, DurabilityCheck, Effect, OpId, Replica, Request, Response, Server, VoterChecks,
+};
 
 use super::consensus_api::Op;
 

@@ -5,7 +5,6 @@ use hadr_core::engine::process::Interface;
 use hadr_core::history::EventName;
 
 pub use crate::client_lib::wire::{MASTER_PORT, MasterService, TSERVER_PORT, TabletServerService};
-#[doc(hidden)]
 pub use crate::{row_service::RowOperation, table::KuduTable};
 
 /// The interface through which the runner controls Kudu clients.

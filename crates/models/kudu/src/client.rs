@@ -7,7 +7,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::digest::hash;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
+use hadr_core::model::restart::{RestartEvent, RestartListener};
 use hadr_core::model::{Operation, Operations};
 use hadr_core::mutation;
 

@@ -3,7 +3,7 @@
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Process;
 use hadr_core::engine::world::World;
-use hadr_core::internal::restart::RestartListener;
+use hadr_core::model::restart::RestartListener;
 use hadr_core::model::{
     Address, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
 };

@@ -13,11 +13,9 @@ mod clients;
 mod consensus;
 mod consensus_api;
 mod copies;
-#[doc(hidden)]
 pub mod existing_data;
 mod heartbeats;
 mod hosted_replica;
-pub mod internal;
 pub mod keys;
 pub mod krpc;
 mod master;
@@ -27,3 +25,5 @@ mod shared_client;
 pub mod system;
 mod table;
 mod tserver;
+
+pub use copies::copy_specs;

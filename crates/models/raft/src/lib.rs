@@ -8,7 +8,6 @@ mod action_checks;
 mod config_change;
 mod election;
 mod follower;
-pub mod internal;
 mod leader;
 mod messages;
 mod omitted_heartbeats;
@@ -16,10 +15,10 @@ mod peer;
 mod replica;
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
 pub mod ticked;
 mod types;
 
+pub use action_checks::{DurabilityCheck, VoterChecks};
 pub use messages::{
     Ballot, Effect, LeaderEpoch, Request, Response, RpcFailure, Update, UpdateResponse,
     UpdateStatus, Vote,

@@ -6,7 +6,6 @@ use super::peer::{Exchange, Health};
 use super::replica::Replica;
 use super::types::Server;
 
-#[doc(hidden)]
 impl<C: Clone> Replica<C> {
     /// Whether this replica is the leader and a heartbeat to `server` would only reset timeouts.
     pub fn is_peer_idle(&self, server: Server) -> bool {

@@ -13,12 +13,10 @@ mod commands;
 mod commit;
 mod connection_limit;
 mod copies;
-#[doc(hidden)]
 pub mod existing_data;
 mod group;
 mod group_reboot;
 mod instances;
-pub mod internal;
 pub mod jdbc;
 pub mod keys;
 mod masterha;
@@ -38,3 +36,6 @@ mod tests;
 mod wal_retention;
 mod wal_size;
 mod xcom;
+
+pub use copies::copy_specs;
+pub use server::{DELAYED_PROMOTION, DEMOTION};

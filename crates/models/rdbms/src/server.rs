@@ -673,3 +673,9 @@ impl Node {
         self.reply(Some(conn), Reply::Failed(SqlError::LockWaitTimeout), ctx);
     }
 }
+
+/// The timer with which an agent in front of a server starts a promotion that it has held back.
+pub const DELAYED_PROMOTION: Tag = Tag::new(PROMOTE);
+
+/// The timer with which such an agent makes a primary read-only. Other servers ignore it.
+pub const DEMOTION: Tag = Tag::new(DEMOTE);

@@ -4,6 +4,11 @@
 //! of the balanced system.
 
 pub mod dns;
-pub mod internal;
 pub mod keepalived;
 pub mod proxy;
+
+pub use dns::server::NameServer;
+pub use keepalived::daemon::{Endpoints, Keepalived};
+pub use keepalived::director::{Director, Servers};
+pub use proxy::builder::build_balancer;
+pub use proxy::probe::{AgentProbe, HealthProbe};

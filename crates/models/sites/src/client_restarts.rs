@@ -12,7 +12,7 @@ use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
-use hadr_core::internal::restart::{ApplicationAdmin, RESTART_PORT};
+use hadr_core::model::restart::{ApplicationAdmin, RESTART_PORT};
 use hadr_core::mutation;
 
 use crate::monitor::SiteMonitor;

@@ -5,8 +5,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::command_at_console;
-use hadr_core::mutation;
+use hadr_core::{command_at_console, mutation};
 
 use super::action_checks::ClosedServers;
 use super::firewall::{FIREWALL_PORT, FirewallAdmin, FirewallConsole, Rule, Rules};

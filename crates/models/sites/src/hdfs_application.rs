@@ -5,10 +5,9 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
-use hadr_core::internal::{confirm_address, keep_addresses};
+use hadr_core::model::restart::{RestartEvent, RestartListener};
 use hadr_core::model::{Placed, Population};
-use hadr_core::mutation;
+use hadr_core::{confirm_address, keep_addresses, mutation};
 
 use crate::services::{HDFS, is_long_running};
 use crate::wrapper::forward_to_server;

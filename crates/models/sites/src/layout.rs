@@ -1,13 +1,13 @@
 //! Finds what a failover controller monitors, closes, starts and restarts at each site.
 
 use hadr_core::engine::id::ProcessId;
-use hadr_core::internal::serving_site::representative;
+use hadr_core::model::serving_site::representative;
 use hadr_core::model::{Placed, Population};
 use hadr_core::rpc::hadoop_ipc::ServerAddress;
 use hadr_hdfs::api::namenode_protocol::HA_PORT;
 use hadr_hdfs::distcp::HADR_DISTCP_SOURCE;
 use hadr_hdfs::dual_ingest::HADR_DUAL_INGEST_OTHER;
-use hadr_hdfs::internal::scheduled_jobs;
+use hadr_hdfs::scheduled_jobs;
 
 use crate::firewall_placement::firewalls;
 use crate::keys;

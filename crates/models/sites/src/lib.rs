@@ -14,8 +14,6 @@ mod firewall_placement;
 mod gslb;
 mod hdfs_application;
 mod impala_operations;
-#[doc(hidden)]
-pub mod internal;
 pub mod keys;
 mod layout;
 mod lease;
@@ -33,7 +31,7 @@ mod systemctl;
 mod tie_breaker;
 mod wrapper;
 
-#[doc(hidden)]
 pub use firewall_placement::add_firewall;
-#[doc(hidden)]
+pub use hdfs_application::add_address_cache;
 pub use lease::placement::add_lease_holder;
+pub use services::{Prerequisite, SERVICES, Service, parse_list};

@@ -6,11 +6,11 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag};
-use hadr_core::internal::port_check::PortCheck;
 use hadr_core::rpc::hadoop_ipc::client::TAG_KINDS;
 use hadr_core::rpc::hadoop_ipc::{
     CallOutcome, CallPolicy, ConnectionKey, IpcClient, ServerAddress,
 };
+use hadr_core::rpc::port_check::PortCheck;
 use hadr_hdfs::api::ha_service::{HaRequest, HaResponse, HaService, ServiceState};
 use hadr_rdbms::api::{MYSQL_PORT, MySql, Packet, Reply, Statement};
 

@@ -3,7 +3,7 @@
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::restart::step_key;
+use hadr_core::model::restart::step_key;
 use hadr_core::model::runbook::{self, CANCEL_ON_RECOVERY, FAILBACK, FAILOVER, KEEP_READ_ONLY};
 
 use super::keys;

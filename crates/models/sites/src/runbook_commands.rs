@@ -6,7 +6,7 @@ use hadr_core::engine::process::{Conn, ConnEvent};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::copy_job::{CopyJob, JOB_PORT, JobMessage};
 use hadr_core::mutation;
-use hadr_hdfs::internal::FINAL_RUN_PORT;
+use hadr_hdfs::distcp::FINAL_RUN_PORT;
 use hadr_routing::proxy::api::{HaproxyStats, STATS_PORT, StatsCommand};
 
 /// `TCP_USER_TIMEOUT` of the connection to a copy job. Without it, TCP retransmits to a lost host

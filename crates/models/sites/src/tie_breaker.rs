@@ -13,9 +13,9 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
-use hadr_core::internal::port_check::PortCheck;
 use hadr_core::model::{Build, EventSpec, Placed};
 use hadr_core::mutation;
+use hadr_core::rpc::port_check::PortCheck;
 
 pub(super) const ROLE: &str = "tie-breaker";
 pub(super) const POWERED_OFF: EventSpec = EventSpec {

@@ -11,7 +11,6 @@ mod curator;
 mod election;
 mod events;
 mod exchanges;
-pub mod internal;
 mod job_log;
 mod keys;
 mod nodemanager;
@@ -23,6 +22,16 @@ mod server;
 mod setup;
 mod store;
 pub mod system;
+/// The fix of the patched profile, so that the fuzzer can name the bug behind a failure.
+pub const FIX: hadr_core::model::BugSpec = hadr_core::model::BugSpec {
+    name: "fix:yarn-standby-leaves-election",
+    entry: "",
+    difficulty: hadr_core::protocol::Difficulty::F2,
+    meaning: "after a second fatal event, a standby ResourceManager stays out of the election",
+};
+
 #[cfg(test)]
 mod tests;
 mod values;
+
+pub use events::TOTALS as JOB_TOTALS;

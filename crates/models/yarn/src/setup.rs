@@ -137,8 +137,7 @@ pub(crate) fn resource_manager(build: &mut Build<'_>, placed: &Placed) -> Built 
         if peers.contains(&placed.process) { placed.group.as_ref() } else { Some(&placed.name) };
     let cluster =
         suffix.map_or("yarn".to_owned(), |suffix| format!("yarn-{}", suffix.replace('/', "-")));
-    let is_patched =
-        config.profile() == HADOOP_3_4_PATCHED || build.is_injected(crate::internal::FIX.name);
+    let is_patched = config.profile() == HADOOP_3_4_PATCHED || build.is_injected(crate::FIX.name);
     let rules = Rules { always_rejoins: is_patched, ..Rules::UPSTREAM };
     let rules = with_injected_bugs(rules, &BUGS, |name| build.is_injected(name));
     let backend = backend(population, placed, &cluster, rules)?;

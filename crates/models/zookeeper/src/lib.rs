@@ -9,10 +9,8 @@ mod auth;
 pub mod client_lib;
 pub mod client_process;
 pub mod clients;
-#[doc(hidden)]
 pub mod existing_data;
 mod fixes;
-pub mod internal;
 pub mod keys;
 pub mod options;
 mod packet_size;
@@ -22,3 +20,6 @@ pub mod server;
 pub mod system;
 pub mod tracepoints;
 pub mod translate;
+
+/// The fixes of the patched profile, so that the fuzzer can name the bug behind a failure.
+pub const FIXES: &[hadr_core::model::BugSpec] = &hadr_core::model::BugSpec::of(&fixes::FIXES);

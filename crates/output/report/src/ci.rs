@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use hadr_runner::internal::properties;
+use hadr_runner::properties;
 use serde_json::{Value, json};
 
 use super::format::markdown;

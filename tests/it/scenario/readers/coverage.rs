@@ -29,7 +29,7 @@ fn file_names_reveal_services_unless_the_files_are_empty() {
         ("kms-site.xml", &xml(&[])),
     ])
     .unwrap();
-    let services = coverage(&checked.import).unassessed.iter();
+    let services = checked.import.coverage.unassessed.iter();
     let services = Vec::from_iter(services.map(|it| (&*it.name, it.is_dependency, &*it.file)));
     let expected =
         [("Ranger", true, "ranger-hdfs-security.xml"), ("Oozie", false, "oozie-site.xml")];

@@ -45,7 +45,7 @@ fn never_merges_two_clusters() {
     let client = xml(&CLUSTER[..6]);
     let checked = folder(&[("a/hdfs-site.xml", &client), ("b/hdfs-site.xml", &one)]).unwrap();
     assert_eq!(checked.import.used, ["b/hdfs-site.xml"]);
-    assert_eq!(hadr_import::internal::copies(&checked.import).len(), 1);
+    assert_eq!(hadr_import::copies(&checked.import).len(), 1);
 }
 
 #[test]

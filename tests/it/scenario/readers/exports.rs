@@ -117,7 +117,7 @@ fn open_cardinality_yields_no_finding_about_counts() {
         assert!(!checked.rules().contains(&rule), "{rule}");
     }
     assert!(checked.rules().contains(&"hbase/one-master"));
-    let minimums = coverage(&checked.import).assumed.iter().filter(|it| it.is_minimum);
+    let minimums = checked.import.coverage.assumed.iter().filter(|it| it.is_minimum);
     let roles = Vec::from_iter(minimums.map(|servers| servers.role));
     assert_eq!(roles, ["hbase-regionserver", "hiveserver2", "nodemanager"]);
 }

@@ -19,12 +19,11 @@ mod single_points;
 use std::io::{Cursor, Write};
 use std::sync::LazyLock;
 
-use hadr::systems::{IMPORTERS, check};
 use hadr_check::{CheckReport, Design, Origin};
 use hadr_core::model::Registry;
-use hadr_import::internal::coverage;
 use hadr_import::{FolderReader, Inputs, PathImport, import_paths};
 use hadr_scenario::Vocabulary;
+use hadr_systems::{IMPORTERS, check};
 
 use super::Files;
 
@@ -136,12 +135,12 @@ impl Checked {
     }
 
     fn unassessed(&self) -> Vec<&str> {
-        coverage(&self.import).unassessed.iter().map(|service| service.name.as_str()).collect()
+        self.import.coverage.unassessed.iter().map(|service| service.name.as_str()).collect()
     }
 
     /// Each role with assumed servers, and their number.
     fn assumed(&self) -> Vec<(&str, usize)> {
-        coverage(&self.import).assumed.iter().map(|it| (it.role, it.hosts.len())).collect()
+        self.import.coverage.assumed.iter().map(|it| (it.role, it.hosts.len())).collect()
     }
 
     /// The scenario, which includes the notes.

@@ -23,12 +23,12 @@ fn blueprint_without(missing: &str) -> Checked {
 #[test]
 fn a_blueprint_runs_only_the_components_that_it_installs() {
     let complete = blueprint_without("");
-    assert!(coverage(&complete.import).assumed.is_empty());
+    assert!(complete.import.coverage.assumed.is_empty());
     assert_contains(&complete.report.design, "2 failover controllers");
     assert!(!blueprint_without("ZKFC").report.design.contains("failover controller"));
     for (component, role) in [("JOURNALNODE", "journalnode"), ("NAMENODE", "namenode")] {
         let checked = blueprint_without(component);
-        let [assumed] = &coverage(&checked.import).assumed[..] else { panic!("{component}") };
+        let [assumed] = &checked.import.coverage.assumed[..] else { panic!("{component}") };
         assert_eq!((assumed.role, &assumed.hosts[..]), (role, &["m2".to_string()][..]));
     }
 }

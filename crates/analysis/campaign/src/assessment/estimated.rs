@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::Record;
-use hadr_runner::internal::{evidence, failures};
 
 use super::Samples;
 use super::impact::further_interruptions;
@@ -63,7 +62,7 @@ impl<'a> Estimated<'a> {
     pub(super) fn longest_only(mut self) -> Self {
         for Run { record, estimates, rtos } in &mut self.0 {
             for (Estimate { service, rto, .. }, counted) in estimates.iter_mut().zip(rtos) {
-                let level = evidence(record).services.get(service).filter(|it| !it.is_down());
+                let level = record.evidence.services.get(service).filter(|it| !it.is_down());
                 let further = level.map(further_interruptions).unwrap_or_default();
                 for figure in [rto, counted] {
                     figure.s = figure.s.map(|sum| Seconds(sum.0.saturating_sub(further.0)));
@@ -131,7 +130,7 @@ impl<'a> Estimated<'a> {
     /// Whether the service with `rto` recovered only once the last fault had ended, and then soon.
     pub(super) fn lasts_whole_fault(&self, rto: Figure) -> bool {
         let Some((run, estimate)) = self.with_rto(rto) else { return false };
-        let faults = failures(run.record);
+        let faults = run.record.failures();
         let lengths = faults.filter_map(|fault| Some(fault.until?.max(fault.at?).since(fault.at?)));
         let rto = rto.s.filter(|_| !estimate.rto_phases.is_empty());
         let is_just_after =

@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::Level;
-use hadr_runner::internal::evidence;
 use serde::Serialize;
 
 use super::estimated::Estimated;
@@ -133,7 +132,7 @@ impl CellFigures {
             let samples = chosen.samples_of(name);
             let measured = strict.records().flat_map(|run| &run.services);
             let own = measured.filter(|service| service.name == name);
-            let levels = strict.records().filter_map(|run| evidence(run).services.get(name));
+            let levels = strict.records().filter_map(|run| run.evidence.services.get(name));
             let figures = ServiceFigures {
                 rto: p95(&strict.samples_of(name).rto),
                 rpo: samples.rpo.worst(),
@@ -151,7 +150,7 @@ impl CellFigures {
         let with_rpo = |rpo| chosen.estimates().filter(|estimate| estimate.rpo == rpo).last();
         let rpo_phases = |rpo| with_rpo(rpo).map(|it| it.rpo_phases.clone()).unwrap_or_default();
         let lossy = chosen.estimates().filter(|estimate| is_loss(estimate.rpo));
-        let levels = counted_runs(runs.records()).flat_map(|run| evidence(run).services.values());
+        let levels = counted_runs(runs.records()).flat_map(|run| run.evidence.services.values());
         let degraded = levels.filter_map(|level| Some(level.degradation?.duration));
         CellFigures {
             runs: runs.count(),

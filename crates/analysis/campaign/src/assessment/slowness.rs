@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
-use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use crate::recovery::Seconds;
@@ -29,7 +28,7 @@ pub fn slow_until_repair(records: &[Record]) -> BTreeMap<String, Seconds> {
 
 fn lasting_wait(record: &Record, service: &ServiceRecord) -> Option<SimDuration> {
     let failover = record.failovers.last()?.at;
-    let level = evidence(record).services.get(&service.name)?;
+    let level = record.evidence.services.get(&service.name)?;
     let [outage] = &level.interruptions[..] else { return None };
     let measure = &service.measure;
     let wait = *measure.silences.last()?;

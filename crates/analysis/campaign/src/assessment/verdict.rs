@@ -5,7 +5,6 @@
 
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::Level;
-use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, ServiceRecord};
 use serde::Serialize;
 
@@ -215,7 +214,7 @@ impl Samples {
                 .map(|figure| Observation::new(figure, missing.is_none()));
             if estimate.rto == Figure::UNKNOWN {
                 // Whatever follows, the service was down for as long as its clients saw.
-                let level = evidence(record).services.get(name);
+                let level = record.evidence.services.get(name);
                 let unobserved = level.map(|level| level.unobserved).unwrap_or_default();
                 rto.at_least = Figure::value(measure.rto.span().saturating_sub(unobserved));
             }

@@ -1,6 +1,6 @@
 //! Known failures that do not fail a campaign.
 
-use hadr_runner::internal::Mechanism;
+use hadr_runner::Mechanism;
 
 use super::cause::{Cause, Causes};
 use super::share::Share;

@@ -35,7 +35,7 @@ use hadr_oracle::sometimes::GOALS;
 use hadr_oracle::{Gap, Violation};
 use hadr_runner::coverage::{Coverage, FaultPhase};
 use hadr_runner::{CheckedRun, Session, SharedPrefix};
-use hadr_scenario::internal::fuzzed_runbook;
+use hadr_scenario::fuzzed_runbook;
 
 use self::cause::{CauseGroup, Causes};
 use self::corpus::{Corpus, CorpusEntry};

@@ -12,7 +12,6 @@ use hadr_core::engine::time::SimDuration;
 use hadr_faults::draw::{FaultSpace, InjectionPoint, PlanGenerator};
 use hadr_faults::{Direction, End, Fault, Group, Kind, Pick, Reach, Target, When};
 use hadr_runner::Session;
-use hadr_runner::internal::messages_sent;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{AbortedRun, Branch, FORKS, Search, Trial, catch_panic};
@@ -148,7 +147,7 @@ fn sample<T>(mut all: Vec<T>, count: usize, generator: &mut PlanGenerator<'_>) -
 impl<'a> Observer<'a> {
     /// The messages between daemons, except those that answer the one who began the conversation.
     fn calls(&self, plan: &[Fault], duration: SimDuration) -> Result<Vec<Call<'a>>, AbortedRun> {
-        let messages = catch_panic(self.seed, plan, || messages_sent(self.warm, plan, duration))?;
+        let messages = catch_panic(self.seed, plan, || self.warm.messages_sent(plan, duration))?;
         let mut conversations = BTreeMap::new();
         let calls = messages.into_iter().filter_map(|message| {
             let (from, to, at) = (message.from, message.to, message.sent.since(self.warm.now()));

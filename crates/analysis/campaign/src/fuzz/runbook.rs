@@ -8,11 +8,10 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_faults::draw::{FaultSpace, InjectionPoint, PlanGenerator};
 use hadr_faults::{Fault, Group, InjectionOutcome};
-use hadr_oracle::internal::{RunbookAction, RunbookStep, StepSpan};
 use hadr_oracle::verdict::interned;
-use hadr_runner::internal::runbook_steps;
+use hadr_oracle::{RunbookAction, RunbookStep, StepSpan};
 use hadr_runner::{CheckedRun, Session};
-use hadr_scenario::internal::RunbookList;
+use hadr_scenario::RunbookList;
 
 use super::corpus::Corpus;
 use super::{AbortedRun, Branch, FORKS, FuzzReport, Search, Trial};
@@ -60,7 +59,7 @@ pub(super) fn count_steps(run: &CheckedRun, plan: &[Fault], report: &mut FuzzRep
         })
     };
     let mut reached = Vec::new();
-    for span in runbook_steps(&run.behaviour) {
+    for span in run.behaviour.runbook_steps() {
         reached.extend(goals(span.step).into_iter().take(1 + usize::from(is_hit(span))));
     }
     reached.sort_unstable();
@@ -73,7 +72,7 @@ pub(super) fn count_steps(run: &CheckedRun, plan: &[Fault], report: &mut FuzzRep
 /// The executions of the steps of `list` in a run.
 pub fn spans_of(run: &CheckedRun, list: RunbookList) -> Vec<StepSpan> {
     let is_listed = |span: &&StepSpan| span.step.is_failback == (list == RunbookList::Failback);
-    runbook_steps(&run.behaviour).iter().filter(is_listed).copied().collect()
+    run.behaviour.runbook_steps().iter().filter(is_listed).copied().collect()
 }
 
 impl Search<'_> {

@@ -6,8 +6,7 @@ use std::collections::BTreeSet;
 use hadr_faults::Fault;
 use hadr_faults::draw::final_supervision;
 use hadr_oracle::Violation;
-use hadr_runner::internal::{COMPLETION, mechanisms};
-use hadr_runner::{CheckedRun, Session};
+use hadr_runner::{COMPLETION, CheckedRun, Session};
 
 use super::Trial;
 use super::cause::{Cause, CauseGroup};
@@ -55,7 +54,7 @@ pub(super) fn run_plan(mut warm: Session, plan: &[Fault]) -> CheckedRun {
 impl Triage<'_> {
     /// The cause of a run that was aborted at the event limit, if its mechanism is accepted.
     pub(super) fn accepted_abort(&self, run: &CheckedRun) -> Option<CauseGroup> {
-        let mechanism = mechanisms(run, COMPLETION).next().filter(|_| run.violations.is_empty())?;
+        let mechanism = run.mechanisms(COMPLETION).next().filter(|_| run.violations.is_empty())?;
         let cause = Cause {
             property: COMPLETION.to_string(),
             mechanisms: [mechanism.name().to_string()].into(),
@@ -89,7 +88,7 @@ impl Triage<'_> {
         } else {
             cause.symptom = symptom(&violation, &trial.result, warm);
             let run = cause.reduce(&mut plan, &trial.result, warm);
-            let found = mechanisms(run.as_ref().unwrap_or(&trial.result), violation.property);
+            let found = run.as_ref().unwrap_or(&trial.result).mechanisms(violation.property);
             cause.mechanisms = found.map(|mechanism| mechanism.name().to_string()).collect();
             cause.min_faults = match cause.needs.contains(NO_FAULT) {
                 true => 0,
@@ -118,7 +117,7 @@ fn fails_alike(warm: &Session, plan: &[Fault], cause: &Cause) -> bool {
     let run = run_plan(warm.clone(), plan);
     run.violations.iter().any(|found| {
         found.property == cause.property
-            || mechanisms(&run, found.property).any(|it| cause.mechanisms.contains(it.name()))
+            || run.mechanisms(found.property).any(|it| cause.mechanisms.contains(it.name()))
     })
 }
 
@@ -180,7 +179,7 @@ impl Cause {
     pub(crate) fn fits(&self, plan: &[Fault], run: &CheckedRun, design: &Session) -> bool {
         let mut classes = classify(plan, run, design).into_iter().flatten();
         let needs_none = self.needs.iter().all(|need| need == NO_FAULT);
-        let shown = BTreeSet::from_iter(mechanisms(run, &self.property).map(|it| it.name()));
+        let shown = BTreeSet::from_iter(run.mechanisms(&self.property).map(|it| it.name()));
         self.has_symptom(run, design)
             && (!self.injected_bugs.is_empty() || self.mechanisms.iter().eq(shown))
             && (needs_none || classes.any(|(_, names)| !names.is_disjoint(&self.needs)))

@@ -26,7 +26,6 @@ impl StoppingRule<'_> {
     ///
     /// # Errors
     /// Returns the first error from `run`.
-    #[doc(hidden)]
     pub fn run_per_cell<E>(
         &self,
         plan: &Plan,

@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_measure::internal::set_level_phases;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::evidence_mut;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::{Outage, Phase, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_runner::write_latency::WriteLatencies;
@@ -103,7 +101,7 @@ fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
     let name = service.name.clone();
     let measure = measure_with(record, service, own);
     record.services[index].measure = measure;
-    if let Some((level, rto)) = evidence_mut(record).services.get_mut(&name).zip(as_rto(at_level)) {
+    if let Some((level, rto)) = record.evidence.services.get_mut(&name).zip(as_rto(at_level)) {
         set_downtime(level, rto, fault_at);
     }
 }
@@ -151,12 +149,12 @@ impl RecoveryModel {
 
             let restated = &restated.services[index];
             let added = computed_phases(at_level.as_ref());
-            let level = evidence_mut(record).services.get_mut(&restated.name);
+            let level = record.evidence.services.get_mut(&restated.name);
             if let Some(level) = level.filter(|_| !added.is_empty()) {
                 let longest =
                     restated.phases.iter().filter(|it| it.name != Record::OTHER_INTERRUPTIONS);
                 let phases = longest.cloned().chain(added).map(|it| (it.name, it.span, it.parts));
-                set_level_phases(level, phases.collect());
+                level.phases = phases.collect();
             }
 
             let Some(estimate) = own else { continue };

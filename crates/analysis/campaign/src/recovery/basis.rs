@@ -3,7 +3,6 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::TracedPhase;
 use hadr_runner::Record;
-use hadr_runner::internal::{commands, failures};
 use hadr_scenario::vocabulary::{REPAIR, START_UP};
 use serde::Serialize;
 
@@ -67,8 +66,9 @@ pub struct LabelledPhase {
 impl PhaseKind {
     pub(super) fn lasting(self, duration: SimDuration) -> LabelledPhase {
         use Basis::{Assumed, Computed, Simulated};
-        use TracedPhase::{ClientRestart, ClientWait, Decision, FaultWait, Idle, OnCall};
-        use TracedPhase::{Protocol, Runbook};
+        use TracedPhase::{
+            ClientRestart, ClientWait, Decision, FaultWait, Idle, OnCall, Protocol, Runbook,
+        };
 
         // An assumed wait can pass within the run, so `computed` does not follow from the basis.
         let in_run = |name, basis| (name, basis, false);
@@ -155,8 +155,8 @@ pub(super) fn with_fault_waits(
     record: &Record,
 ) -> Vec<LabelledPhase> {
     use TracedPhase::{ClientWait, FaultWait, Idle};
-    let ends = failures(record).filter_map(|fault| fault.until);
-    let scheduled = ends.chain(commands(record).filter_map(|command| command.at));
+    let ends = record.failures().filter_map(|fault| fault.until);
+    let scheduled = ends.chain(record.commands().filter_map(|command| command.at));
 
     let mut phases = Vec::new();
     let mut start = onset;

@@ -1,7 +1,6 @@
 //! Replaces a run's measured loss where the simulated servers cannot show the real one.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_runner::internal::evidence_mut;
 use hadr_runner::record::{Gap, Record, Rto, Violation};
 
 use super::{Estimate, Figure, RecoveryModel, disaster_at};
@@ -65,7 +64,7 @@ pub(super) fn leave_unrecovered(record: &mut Record, index: usize) {
 
     let name = service.name.clone();
     let end = record.ended_at;
-    if let Some(level) = evidence_mut(record).services.get_mut(&name) {
+    if let Some(level) = record.evidence.services.get_mut(&name) {
         let from = level.interruptions.last().map_or(end, |last| last.to);
         level.add_partial_outage(from, end.max(from), true);
         level.waiting_for.push("its data, which the running cluster lacks".to_owned());

@@ -1,7 +1,6 @@
 //! Finds the cases in which a copy may survive, but the run cannot show what it would restore.
 
 use hadr_core::engine::time::SimTime;
-use hadr_runner::internal::failures;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::copies::Survival;
@@ -76,6 +75,6 @@ impl RecoveryModel {
 
 /// Whether faults came at different times, so that an earlier one may have stopped the copying.
 pub(super) fn is_staggered(record: &Record) -> bool {
-    let times = failures(record).filter_map(|fault| fault.at);
+    let times = record.failures().filter_map(|fault| fault.at);
     times.clone().min() != times.max()
 }

@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::{End, Fault, Group, Kind};
-use hadr_scenario::Scenario;
-use hadr_scenario::internal::{DataDamage, corruption_delay};
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::{DataDamage, Scenario, corruption_delay};
 use serde::Serialize;
 
 use crate::facts::rows;
@@ -234,7 +233,7 @@ fn extent(design: &Scenario, faults: &[&Fault]) -> Option<FailureClass> {
     Some(named.max(covered))
 }
 
-pub(crate) fn detection_delay(design: &Scenario, faults: &[Fault]) -> Option<SimDuration> {
+pub fn detection_delay(design: &Scenario, faults: &[Fault]) -> Option<SimDuration> {
     match faults.iter().find_map(DataDamage::of)? {
         DataDamage::Corruption(own) => own.or(Some(corruption_delay(design))),
         DataDamage::Clusters | DataDamage::Credentials => None,

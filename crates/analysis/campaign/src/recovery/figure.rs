@@ -54,7 +54,7 @@ impl Figure {
     pub const NO_WRITES: Figure =
         Figure { kind: FigureKind::NoWrites, s: Some(Seconds(SimDuration::ZERO)) };
 
-    pub(crate) const fn value(duration: SimDuration) -> Figure {
+    pub const fn value(duration: SimDuration) -> Figure {
         Figure { kind: FigureKind::Value, s: Some(Seconds(duration)) }
     }
 

@@ -5,7 +5,6 @@
 use hadr_faults::Kind;
 use hadr_measure::loss::Loss;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence_mut;
 use hadr_scenario::Scenario;
 
 use crate::facts::{by_rank, rows};
@@ -55,7 +54,7 @@ pub(super) fn record_losses(record: &mut Record, repaired: &Record, replaces_har
     for service in &repaired.services {
         let own = record.services.iter().find(|own| own.name == service.name);
         let own = own.and_then(|own| own.measure.loss);
-        let losses = &mut evidence_mut(record).repairs.forced_losses;
+        let losses = &mut record.evidence.repairs.forced_losses;
         let own = losses.get(&service.name).copied().or(own);
         if let Some((own, forced)) = own.zip(service.measure.loss)
             && replaces(forced, own, replaces_hardware)

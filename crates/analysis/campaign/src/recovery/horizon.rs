@@ -5,12 +5,10 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_runner::Record;
-use hadr_runner::internal::{Prefix, Sequel, evidence};
 use hadr_runner::record::ServiceRecord;
 use hadr_runner::run_cache::RunCache;
-use hadr_scenario::Scenario;
-use hadr_scenario::internal::client_restart_time;
+use hadr_runner::{Prefix, Record, Sequel};
+use hadr_scenario::{Scenario, client_restart_time};
 
 use super::trials::{TrialResults, Trials};
 use super::{FailureClass, RecoveryModel, elapsed, is_unrecovered, switched_at};
@@ -180,11 +178,11 @@ impl RecoveryModel {
     /// Returns whether no consequence is left pending.
     fn await_consequences(&self, record: &mut Record, repeat: &Repeat<'_>) -> bool {
         let is_pending = |record: &Record| {
-            !evidence(record).pending.is_empty() && self.surviving(record).next().is_some()
+            !record.evidence.pending.is_empty() && self.surviving(record).next().is_some()
         };
         for _ in 0..CONSEQUENCES_MAX {
             // The service must also have time to recover from the consequence.
-            let horizon = evidence(record).horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
+            let horizon = record.evidence.horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
             let horizon = horizon.filter(|it| is_pending(record) && is_affordable(record, *it));
             let Some(repeated) = horizon.and_then(|it| repeat(&Sequel::until(it))) else { break };
             *record = repeated;

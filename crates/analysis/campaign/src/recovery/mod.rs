@@ -30,9 +30,9 @@ use hadr_faults::Fault;
 use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Repairs;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::{Prefix, Sequel, disaster_start, evidence, failures, phase_kind};
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
+use hadr_runner::{Prefix, Sequel};
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
@@ -42,7 +42,7 @@ pub use self::basis::LabelledPhase;
 use self::copies::Copies;
 use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
-pub(crate) use self::failure::detection_delay;
+pub use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, Seconds};
 pub(crate) use self::horizon::{AUTOMATIC, Verification};
 use self::stores::{Finder, Store};
@@ -116,7 +116,7 @@ pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
     let first = |name| record.moments.iter().find(|event| event.name == name).map(|event| event.at);
     // A design without a [runbook] records only its decision, which may still be cancelled.
     let has_moved = record.services.iter().any(|service| {
-        service.phases.iter().any(|phase| phase_kind(record, phase) == TracedPhase::Runbook)
+        service.phases.iter().any(|phase| record.phase_kind(phase) == TracedPhase::Runbook)
             || service.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
     });
     first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved))
@@ -124,24 +124,24 @@ pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
 
 /// When the last failure that ends did so. The end of a surge brings no server or site back.
 fn healed_at(record: &Record) -> Option<SimTime> {
-    let breakdowns = failures(record).filter(|fault| fault.kind != "surge");
+    let breakdowns = record.failures().filter(|fault| fault.kind != "surge");
     breakdowns.filter_map(|fault| fault.until).max()
 }
 
 /// The start of the disaster, or the end of a run in which nothing was injected.
 fn disaster_at(record: &Record) -> SimTime {
-    disaster_start(record).unwrap_or(record.ended_at)
+    record.disaster_start().unwrap_or(record.ended_at)
 }
 
 /// Whether the run ended in an outage. Servers can report one that no request has met.
 fn is_unrecovered(record: &Record, service: &ServiceRecord) -> bool {
-    let level = evidence(record).services.get(&service.name);
+    let level = record.evidence.services.get(&service.name);
     service.measure.rto.censored() || level.is_some_and(ServiceLevel::is_down)
 }
 
 /// Whether `service` is stated as [`Record::at_service_level`] states it.
 fn is_at_service_level(record: &Record, service: &ServiceRecord) -> bool {
-    evidence(record).services.get(&service.name).is_some_and(|level| {
+    record.evidence.services.get(&service.name).is_some_and(|level| {
         let outages = service.measure.outages.iter().map(|outage| (outage.from, outage.to));
         level.downtime() == service.measure.rto
             && outages.eq(level.interruptions.iter().map(|one| (one.from, one.to)))
@@ -236,7 +236,7 @@ impl RecoveryModel {
         if !is_cut_short && record.lineage.is_empty() {
             trials.try_repairs(&mut record);
         }
-        RecoveryModel { is_cut_short, repairs: Some(evidence(&record).repairs.clone()), ..model }
+        RecoveryModel { is_cut_short, repairs: Some(record.evidence.repairs.clone()), ..model }
     }
 
     pub const fn class(&self) -> FailureClass {
@@ -314,7 +314,7 @@ impl RecoveryModel {
     }
 
     fn repairs<'a>(&'a self, record: &'a Record) -> &'a Repairs {
-        self.repairs.as_ref().unwrap_or(&evidence(record).repairs)
+        self.repairs.as_ref().unwrap_or(&record.evidence.repairs)
     }
 
     /// The NameNode without a standby that lost its host or disk.

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_faults::{Backup, End, Fault, Group, Kind, Pick, Target, When};
-use hadr_runner::Record;
-use hadr_runner::internal::Sequel;
+use hadr_runner::{Record, Sequel};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{ProcessSpec, Topology};
 

@@ -6,7 +6,7 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::mutation;
 use hadr_runner::record::{Record, ServiceRecord};
-use hadr_scenario::internal::DataDamage;
+use hadr_scenario::DataDamage;
 
 use super::basis::{PhaseKind, total};
 use super::copies::{ALL_PPM, Survival, failover_target};

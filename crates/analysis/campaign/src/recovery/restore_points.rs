@@ -2,7 +2,7 @@
 
 use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
-use hadr_scenario::internal::DataDamage;
+use hadr_scenario::DataDamage;
 
 use super::basis::PhaseKind;
 use super::figure::summed;

@@ -1,7 +1,6 @@
 //! Computes an RPO for a disaster at the worst moment of the copy cycle.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::basis::PhaseKind;
@@ -18,7 +17,7 @@ const SIMULATED_TRANSFER: SimDuration = SimDuration::from_secs(60);
 /// Records that a consumer group skips are as good as lost. Returns the time that it took to
 /// produce as many as the worst group skipped.
 fn skipped_span(record: &Record, service: &ServiceRecord) -> Option<SimDuration> {
-    let groups = evidence(record).consumption.iter().filter(|_| service.name == "kafka-consume");
+    let groups = record.evidence.consumption.iter().filter(|_| service.name == "kafka-consume");
     let skipped = groups.filter_map(|group| group.skipped).max().filter(|count| 0 < *count)?;
     let produced = &record.services.iter().find(|it| it.name == "kafka-produce")?.measure;
     let producing = record.ended_at.since_start().saturating_sub(produced.unavailable);

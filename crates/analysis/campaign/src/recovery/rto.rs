@@ -3,7 +3,6 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Trial;
-use hadr_runner::internal::{evidence, phase_kind};
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::basis::{Basis, PhaseKind, total, with_fault_waits};
@@ -106,7 +105,7 @@ impl RecoveryModel {
         }
 
         // Full recovery also waits for data that no request needed.
-        let level = evidence(record).services.get(&service.name);
+        let level = record.evidence.services.get(&service.name);
         let unnoticed = level.and_then(|level| level.unnoticed_outage());
         let longer = unnoticed.map(|it| it.span().saturating_sub(service.measure.rto.span()));
         let mut phases = self.simulated_phases(record, service);
@@ -147,9 +146,10 @@ impl RecoveryModel {
     /// The phases of the critical path, added up by name.
     fn simulated_phases(&self, record: &Record, service: &ServiceRecord) -> Phases {
         let rto = service.measure.rto.span();
-        let mut path = Vec::from_iter(service.phases.iter().map(|phase| {
-            LabelledPhase::traced(&phase.name, phase_kind(record, phase), phase.span)
-        }));
+        let mut path =
+            Vec::from_iter(service.phases.iter().map(|phase| {
+                LabelledPhase::traced(&phase.name, record.phase_kind(phase), phase.span)
+            }));
         // The outage was too long to trace, or only part of it was recorded.
         if total(&path) != rto {
             path = vec![PhaseKind::Simulated.lasting(rto)];

@@ -6,9 +6,8 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::mutation;
 use hadr_faults::{Fault, Group, Kind, Pick, Target};
 use hadr_measure::repair::{Repairs, Trial};
-use hadr_runner::Record;
-use hadr_runner::internal::{Sequel, evidence_mut};
 use hadr_runner::record::{DestroyedData, FaultRecord, ServiceRecord};
+use hadr_runner::{Record, Sequel};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 
@@ -111,7 +110,7 @@ impl<'a> Trials<'a> {
         let destroyed = self.destroyed_by(wipes, record).iter().cloned();
         let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
         let lost = BTreeMap::from_iter(lost);
-        evidence_mut(record).repairs.lost_with_site = lost;
+        record.evidence.repairs.lost_with_site = lost;
     }
 
     /// Stores in `record` which stores have data only on a host or rack that never returns, or
@@ -133,7 +132,7 @@ impl<'a> Trials<'a> {
         let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
         let is_lost_primary = |it: &ProcessSpec| is_gone(it) && primaries.contains(&it.name);
         let lagging = stores.clone().filter(|it| it.home().holders().any(is_lost_primary));
-        evidence_mut(record).repairs.lagging = lagging.map(Store::name).collect();
+        record.evidence.repairs.lagging = lagging.map(Store::name).collect();
 
         let stranded = stores.filter(|store| {
             if store.clusters.iter().all(|cluster| cluster.is_lost(is_gone)) {
@@ -143,7 +142,7 @@ impl<'a> Trials<'a> {
             store.home().shard_holders().any(is_gone)
                 && self.destroyed_by(wipes.clone(), record).iter().any(is_named)
         });
-        evidence_mut(record).repairs.stranded = stranded.map(Store::name).collect();
+        record.evidence.repairs.stranded = stranded.map(Store::name).collect();
     }
 
     /// The hosts that never return, each with the fault that stopped it.
@@ -224,7 +223,7 @@ impl<'a> Trials<'a> {
             }
         }
         // Clients are restarted only if no server is known to be missing.
-        let repairs = &evidence_mut(record).repairs.service_level;
+        let repairs = &record.evidence.repairs.service_level;
         let waits_for_nothing = |it: &Symptom| {
             it.is_down && repairs.get(&it.service).is_some_and(|trial| trial.waiting_for.is_empty())
         };
@@ -257,7 +256,7 @@ impl<'a> Trials<'a> {
             let Some(trial) = trial.filter(|_| applies(symptom)) else { return true };
             self.known.repairs.entry((remedy, symptom.clone())).or_default().push(trial.clone());
 
-            let Repairs { service_level, full_recovery, .. } = &mut evidence_mut(record).repairs;
+            let Repairs { service_level, full_recovery, .. } = &mut record.evidence.repairs;
             let is_open = trial.recovered_after.is_none();
             let trials = if symptom.is_down { service_level } else { full_recovery };
             trials.insert(symptom.service.clone(), trial);
@@ -285,7 +284,7 @@ impl<'a> Trials<'a> {
             let may_hide_loss = remedy.replaces_hardware && self.may_need_lost_disks(record, own);
             audited.extend((is_completed && !may_hide_loss).then(|| (own.name.clone(), loss)));
         }
-        evidence_mut(record).repairs.audited_losses.extend(audited);
+        record.evidence.repairs.audited_losses.extend(audited);
     }
 
     /// Whether the lost hardware may hold the only copy of a recent write of `service`.

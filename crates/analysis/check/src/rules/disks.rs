@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
-use hadr_import::internal::EPHEMERAL_STORAGE;
+use hadr_import::EPHEMERAL_STORAGE;
 use hadr_scenario::RawSetting;
 
 use crate::analysis::datanodes::have_spare;

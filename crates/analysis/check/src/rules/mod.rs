@@ -27,7 +27,7 @@ mod timeouts;
 mod voters;
 pub(crate) mod yarn;
 
-use hadr_import::internal::EPHEMERAL_STORAGE;
+use hadr_import::EPHEMERAL_STORAGE;
 
 use crate::design::Design;
 use crate::family::Family;

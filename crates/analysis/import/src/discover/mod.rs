@@ -58,7 +58,8 @@ pub struct PathImport {
     /// The containers and resources that supply settings.
     pub(crate) targets: Vec<Target>,
     pub skipped: Vec<SkippedFile>,
-    pub(crate) coverage: Coverage,
+    /// The services that the import leaves out, and the servers that it assumes.
+    pub coverage: Coverage,
     pub(crate) files: Snapshot,
     pub(crate) copies: Vec<CheckedCopy>,
     /// The contradictions in `coverage` that concern copies.

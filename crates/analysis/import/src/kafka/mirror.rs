@@ -1,6 +1,6 @@
 //! Reads the clusters and replication flows of `mm2.properties`, as `MirrorMakerConfig` does.
 
-use hadr_scenario::internal::SettingScope;
+use hadr_scenario::SettingScope;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::properties::{Properties, check_type, invalid};

@@ -1,7 +1,7 @@
 //! Recognises and parses Kafka's property files. Values must satisfy Kafka's `ConfigDef`.
 
 use hadr_core::engine::config::{Key, Value};
-use hadr_scenario::internal::SettingScope;
+use hadr_scenario::SettingScope;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::server::{BOOTSTRAP, VOTERS, ZOOKEEPER};

@@ -1,7 +1,7 @@
 //! The sites and the staff, which all applications share.
 
 use hadr_campaign::cost::CostParts;
-use hadr_campaign::internal::whole;
+use hadr_campaign::whole;
 
 use crate::estate::{Estate, SiteKind};
 use crate::outcome::SharedKind;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use hadr_campaign::internal::whole;
+use hadr_campaign::whole;
 
 use super::{DesignParams, Home, System, Systems, duration_text, one_way_latency};
 

@@ -1,7 +1,7 @@
 //! What each usable choice of one application takes of the shared links, restore bandwidth and
 //! servers.
 
-use hadr_campaign::internal::seconds;
+use hadr_campaign::seconds;
 use hadr_core::engine::time::SimDuration;
 
 use crate::arithmetic::{Deployment, Queue, Restore, Route, Transfer};

@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use hadr_campaign::internal::{transfer_time, whole};
+use hadr_campaign::{transfer_time, whole};
 use hadr_core::engine::time::SimDuration;
 
 use super::needs::{LinkNeed, Need};

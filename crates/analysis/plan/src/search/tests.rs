@@ -1,13 +1,12 @@
 //! Checks the search on generated estates, against an enumeration and against rules of arithmetic.
 
-use hadr_campaign::internal::seconds;
 use hadr_campaign::recovery::FailureClass;
+use hadr_campaign::seconds;
 use hadr_core::engine::time::SimDuration;
 use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::*;
-use crate::Disaster;
 use crate::arithmetic::{Transfer, Variant};
 use crate::conflicts::relax;
 use crate::constraints::{Constraint, Miss};
@@ -16,7 +15,7 @@ use crate::design::{Shape, System};
 use crate::estate::{EstateFile, ExistingLink, Measure, NamedFiles, SiteKind};
 use crate::exhaustive::all_candidates;
 use crate::finalist::Finalist;
-use crate::today;
+use crate::{Disaster, today};
 
 const TIMEOUTS: [Timeouts; 2] = [Timeouts::Default, Timeouts::Tuned];
 

@@ -1,6 +1,6 @@
 //! Ties the edit log in a cache to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, SlowDisk};

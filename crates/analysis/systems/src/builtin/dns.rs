@@ -1,6 +1,6 @@
 //! Ties DNS failover to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::internal::{Facts, Services};
+use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_scenario::Scenario;

@@ -1,6 +1,6 @@
 //! Ties etcd to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Services};
+use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_status::View;

@@ -1,10 +1,10 @@
 //! Ties external programs to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Services};
+use hadr_campaign::{Facts, Services};
 use hadr_core::engine::SimDuration;
 use hadr_core::history::EventName;
-use hadr_core::internal::programs::EXTERNAL_ROLE;
 use hadr_core::model::Placed;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_external::keys::{FENCING_TOKEN, MAX_OVERLAP, PERIODIC};
 use hadr_external::system::{NEW_WRITER, SERVICE, SYSTEM, WRITE_APPLIED, WRITE_REJECTED};
 use hadr_scenario::Scenario;

@@ -1,15 +1,13 @@
 //! Ties HBase to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Finder, Group, HDFS, Mirroring, Services, Store};
+use hadr_campaign::{Facts, Finder, Group, HDFS, Mirroring, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 
 use super::zookeeper;
-use crate::consequences;
 use crate::consequences::leases::Session;
-use crate::copies;
 use crate::dependencies::{Builder, Step, qualified};
 use crate::failures::{CRASH, Failure, HOST};
 use crate::fault_coverage::Coverage::{Harmless, Modelled, NotModelled};
@@ -21,6 +19,7 @@ use crate::server_state::hdfs::{self, Need};
 use crate::server_state::servers::{Check, Servers};
 use crate::server_state::stores::{REGION_SERVER, Shards, Use, files_of, shard_probe, uses};
 use crate::tuning::{Pause, Tuning};
+use crate::{consequences, copies};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_hbase::system::SYSTEM,

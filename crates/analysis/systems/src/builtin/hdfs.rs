@@ -1,6 +1,6 @@
 //! Ties HDFS to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Finder, ForcedCommand, Group, Services, Store};
+use hadr_campaign::{Facts, Finder, ForcedCommand, Group, Services, Store};
 use hadr_check::design::Nameservice;
 use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
@@ -10,9 +10,7 @@ use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 use petgraph::graph::NodeIndex;
 
-use crate::consequences;
 use crate::consequences::leases::Session;
-use crate::copies;
 use crate::dependencies::{Builder, Step, majority, qualified};
 use crate::failures::{Action, CRASH, Failure, HANG, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
@@ -28,6 +26,7 @@ use crate::server_state::hdfs::{self, Need};
 use crate::server_state::servers::Check;
 use crate::server_state::stores::{DATANODE, Shards, Use, uses};
 use crate::tuning::{ATTEMPTS, Pause, SSH_TIMEOUT, Tuning};
+use crate::{consequences, copies};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     system: hadr_hdfs::system::SYSTEM,
@@ -53,7 +52,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         role: DATANODE,
         units: "HDFS blocks",
         repair: |_| "a reachable replica",
-        probe: |view, store| hadr_hdfs::internal::probe(view, store.group.as_deref()),
+        probe: |view, store| hadr_hdfs::probe(view, store.group.as_deref()),
     }],
     roles: &[
         RoleInfo::new("namenode", "NameNode").shared(),

@@ -1,6 +1,6 @@
 //! Ties HiveServer2 to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Finder, Group, Services, Store};
+use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};

@@ -1,8 +1,6 @@
 //! Ties the Hive Metastore to hadr's commands.
 
-use hadr_campaign::internal::{
-    DATABASE, Facts, Finder, Group, Link, Links, Mode, Services, Store, group,
-};
+use hadr_campaign::{DATABASE, Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::model::Placed;
 use hadr_status::{Access, Report, View};

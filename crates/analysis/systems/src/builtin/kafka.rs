@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::internal::{Facts, Finder, ForcedCommand, Group, Mirroring, Services, Store};
+use hadr_campaign::{Facts, Finder, ForcedCommand, Group, Mirroring, Services, Store};
 use hadr_check::Design;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;

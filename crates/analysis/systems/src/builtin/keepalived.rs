@@ -1,6 +1,6 @@
 //! Ties keepalived and LVS to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};

@@ -1,6 +1,6 @@
 //! Ties Kerberos to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Services};
+use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_status::View;
 

@@ -1,6 +1,6 @@
 //! Ties Kudu to hadr's commands.
 
-use hadr_campaign::internal::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
+use hadr_campaign::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;

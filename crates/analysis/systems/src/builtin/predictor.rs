@@ -1,6 +1,6 @@
 //! Ties the failure predictor to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::fault_coverage::Coverage::Harmless;
 use crate::fault_coverage::Declaration;

@@ -1,6 +1,6 @@
 //! Ties HAProxy to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::Modelled;

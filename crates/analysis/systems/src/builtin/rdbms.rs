@@ -1,6 +1,6 @@
 //! Ties the relational databases and their failover managers to hadr's commands.
 
-use hadr_campaign::internal::{Facts, ForcedCommand};
+use hadr_campaign::{Facts, ForcedCommand};
 use hadr_check::Finding;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;

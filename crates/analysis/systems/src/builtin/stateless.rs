@@ -1,6 +1,6 @@
 //! Ties the stateless NameNode to hadr's commands.
 
-use hadr_campaign::internal::Facts;
+use hadr_campaign::Facts;
 
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;

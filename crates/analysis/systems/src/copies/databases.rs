@@ -1,6 +1,6 @@
 //! Finds the replication between database servers, and to their backups.
 
-use hadr_campaign::internal::{Links, Mode, group};
+use hadr_campaign::{Links, Mode, group};
 use hadr_core::engine::config::Unit;
 use hadr_scenario::model::ProcessSpec;
 

@@ -1,6 +1,6 @@
 //! Which data a DistCp job copies, and how long open files keep it waiting.
 
-use hadr_campaign::internal::{Finder, Schedule};
+use hadr_campaign::{Finder, Schedule};
 use hadr_core::engine::config::Value;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;

@@ -1,6 +1,6 @@
 //! Finds the clusters that hold a copy of an HDFS cluster, and the links that fill them.
 
-use hadr_campaign::internal::{Finder, Group, HDFS, Link, Links, Mode, Snapshots, Store, group};
+use hadr_campaign::{Finder, Group, HDFS, Link, Links, Mode, Snapshots, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::model::ProcessSpec;

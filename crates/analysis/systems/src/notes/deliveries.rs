@@ -3,7 +3,6 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::evidence::{Consumption, MirrorLag};
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use hadr_text::{plural, rounded};
 
 use super::{Note, NoteKind};
@@ -83,13 +82,13 @@ fn is_news(lag: &MirrorLag, record: &Record) -> bool {
 /// The worst of some runs.
 pub(super) fn notes(records: &[Record]) -> impl Iterator<Item = Note> {
     let lags = records.iter().flat_map(|record| {
-        evidence(record).mirror_lags.iter().map(move |lag| (lag, is_news(lag, record)))
+        record.evidence.mirror_lags.iter().map(move |lag| (lag, is_news(lag, record)))
     });
     // A local replica is behind whenever a fault takes it down, which is no news.
     let behind =
         lags.filter(|(lag, _)| is_behind(lag) && (lag.is_stalled || !is_local_replica(lag)));
     let lag = behind.max_by_key(|(lag, is_news)| (*is_news, severity(lag)));
-    let groups = records.iter().flat_map(|record| &evidence(record).consumption);
+    let groups = records.iter().flat_map(|record| &record.evidence.consumption);
     let group = groups.filter(|it| 0 < mishandled(it)).max_by_key(|it| (it.skipped, it.read_again));
 
     let note = |kind, text| Note::new(kind, format!("in the worst run, {text}"));

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::internal::slow_until_repair;
+use hadr_campaign::slow_until_repair;
 use hadr_measure::evidence::JobTotals;
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use hadr_runner::record::DestroyedData;
 use hadr_text::{plural, rounded};
 
@@ -47,7 +46,7 @@ pub fn losses(records: &[Record]) -> Vec<StoreLoss> {
 
 /// `None` if the runs have no jobs.
 pub fn jobs(records: &[Record]) -> Option<JobHarm> {
-    let totals = || records.iter().filter_map(|record| evidence(record).jobs);
+    let totals = || records.iter().filter_map(|record| record.evidence.jobs);
     let max = totals().reduce(|mut max, run| {
         max.lost = max.lost.max(run.lost);
         max.run_twice = max.run_twice.max(run.run_twice);

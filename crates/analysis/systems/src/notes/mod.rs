@@ -7,7 +7,7 @@ mod scenario;
 mod study;
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::{Case, full_recovery_miss};
+use hadr_campaign::{Case, full_recovery_miss};
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;

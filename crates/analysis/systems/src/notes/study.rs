@@ -1,7 +1,7 @@
 //! Collects the notes of a comparison of designs.
 
+use hadr_campaign::Assessed;
 use hadr_campaign::assessment::Study;
-use hadr_campaign::internal::Assessed;
 
 use super::Notes;
 

@@ -1,7 +1,7 @@
 //! Warns about data that DistCp does not copy, although its jobs succeed.
 
 use hadr_hdfs::distcp::HADR_DISTCP_SOURCE;
-use hadr_hdfs::internal::{CAPTURE_OPEN_FILES, HADR_DISTCP_FILTERS};
+use hadr_hdfs::{CAPTURE_OPEN_FILES, HADR_DISTCP_FILTERS};
 use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec};
 
 use super::Rule;

@@ -1,6 +1,6 @@
 //! Simplifications in the models of HiveServer2 and of the Metastore's delegation tokens.
 
-use hadr_hms::internal::StoreKind;
+use hadr_hms::StoreKind;
 use hadr_hms::service_keys::{DISCOVERY, METASTORE_SASL, USES_TOKEN};
 use hadr_scenario::model::ProcessSpec;
 

@@ -1,9 +1,8 @@
 //! User scripts, which the models do not run: warns about assumed outcomes, and lists the faults
 //! that the fuzzer can inject into them.
 
-use hadr_hdfs::fencing::methods::{Line, always_fails, lines};
+use hadr_hdfs::fencing::methods::{Line, always_fails, lines, script_name};
 use hadr_hdfs::fencing::script::CHANGE;
-use hadr_hdfs::internal::script_name;
 use hadr_hdfs::keys::failover::{DFS_HA_FENCING_METHODS, HADR_FENCING_SHELL_OUTCOMES};
 use hadr_rdbms::masterha_keys::{HADR_POWER_OFF, MASTER_IP_FAILOVER_SCRIPT, SHUTDOWN_SCRIPT};
 use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec, Scenario};

@@ -6,7 +6,6 @@
 
 pub mod iter;
 pub mod map;
-#[doc(hidden)]
 pub mod packed;
 mod set;
 

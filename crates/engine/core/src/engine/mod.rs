@@ -23,15 +23,14 @@ pub mod meters;
 pub mod metrics;
 pub mod network;
 mod pause;
-#[doc(hidden)]
 pub mod pods;
 pub mod process;
 pub(crate) mod process_log;
 pub mod queue;
 pub mod random;
 mod resource;
-#[doc(hidden)]
 pub mod sparse;
+pub mod status_scrape;
 pub mod storage;
 mod termination;
 pub mod time;

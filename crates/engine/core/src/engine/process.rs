@@ -38,7 +38,6 @@ pub trait Process: CloneBox + Send {
 
     /// Checks a delegation token at a `Ctx::calendar_time`. An error names the exception. `None`
     /// if this process issues no tokens.
-    #[doc(hidden)]
     fn verify_token(&self, _token: u32, _now: Wall) -> Option<Result<(), &'static str>> {
         None
     }
@@ -264,7 +263,6 @@ pub trait Interface: 'static {
         None
     }
     /// Hadoop RPC only: the response that fails all calls on a connection with an exception.
-    #[doc(hidden)]
     fn fatal_error(_exception: &'static str) -> Option<Self::Message> {
         None
     }

@@ -158,7 +158,6 @@ impl Core {
     }
 }
 
-#[doc(hidden)]
 impl World {
     /// Turns on sparse mode. The caller must announce faults with `end_steady_period`, and call
     /// `resume_heartbeats_to_congested` regularly.
@@ -184,7 +183,6 @@ impl World {
     }
 }
 
-#[doc(hidden)]
 impl Ctx<'_> {
     /// Whether the run is in sparse mode.
     #[inline]

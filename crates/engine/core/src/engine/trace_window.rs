@@ -8,7 +8,6 @@ use super::limits::CAUSES_MAX;
 use super::storage::log::Log;
 use super::world::World;
 
-#[doc(hidden)]
 impl World {
     /// The numbers of the recorded events.
     pub const fn recorded_events(&self) -> Range<u64> {

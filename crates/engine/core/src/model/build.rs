@@ -7,7 +7,7 @@ use crate::engine::config::Config;
 use crate::engine::id::{HostId, ProcessId, RackId};
 use crate::engine::time::SimDuration;
 use crate::history::{ResourceName, ServiceName};
-use crate::internal::programs::Programs;
+use crate::model::programs::Programs;
 
 /// A process with its location and configuration.
 #[derive(Clone, Debug)]

@@ -4,16 +4,16 @@
 mod address;
 pub mod build;
 pub mod copy_job;
-#[doc(hidden)]
 pub mod decorator;
-#[doc(hidden)]
 pub mod existing_data;
 mod hosts;
 pub mod inspection;
 pub mod operations;
+pub mod programs;
 pub mod registry;
-#[doc(hidden)]
+pub mod restart;
 pub mod runbook;
+pub mod serving_site;
 
 pub use address::Address;
 pub use build::{Arrival, Build, Load, Names, Placed, Population};

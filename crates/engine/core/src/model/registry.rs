@@ -11,7 +11,7 @@ use crate::engine::process::{Process, Tracepoint};
 use crate::engine::trigger::DISK_WRITE;
 use crate::engine::world::World;
 use crate::history::{self, EventName};
-use crate::internal::programs::Programs;
+use crate::model::programs::Programs;
 use crate::protocol::{Bug, Difficulty};
 
 /// Everything that scenarios, the runner, listings and reports know about a system. Tables are
@@ -348,7 +348,6 @@ pub struct Registry {
 
 /// The list behind [`Registry::builtin`]. The `hadr` crate supplies it at link time, so that this
 /// crate, the runner and the checkers depend on no model.
-#[doc(hidden)]
 pub struct BuiltinSystems(pub &'static [System]);
 
 inventory::collect!(BuiltinSystems);

@@ -2,7 +2,6 @@
 //!
 //! A protocol maps inputs to effects. It has no access to randomness, clocks, sockets or faults.
 
-#[doc(hidden)]
 pub mod action_check;
 mod bug;
 

@@ -6,6 +6,7 @@
 
 pub mod hadoop_ipc;
 pub mod hadoop_ipc_keys;
+pub mod port_check;
 pub mod resolver;
 pub mod retry;
 pub mod selector;

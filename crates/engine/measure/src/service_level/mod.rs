@@ -50,7 +50,6 @@ pub struct Degradation {
 
 /// A wait for a failed replica, after which a request turned to another.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Bypass {
     /// `None` if a server waited, on behalf of any client.
     client: Option<ProcessId>,
@@ -66,7 +65,6 @@ impl Bypass {
 
 /// What happened around one service's requests. Each list is in order of time.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct Circumstances {
     /// The ends of faults, and the process starts that follow them.
@@ -83,7 +81,6 @@ pub struct Circumstances {
 /// How many requests meet the failed replicas in the real cluster, of which the simulated servers
 /// may be a sample.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct RealReach {
     /// The real share of such requests, in millionths of the simulated share.
     pub scale_ppm: u64,
@@ -109,7 +106,7 @@ pub struct ServiceLevel {
     /// What the service was waiting for when the run ended, if it was down.
     pub waiting_for: Vec<String>,
     /// Of the longest interruption, if they differ from those of full recovery.
-    pub(crate) phases: Vec<PhaseFields>,
+    pub phases: Vec<PhaseFields>,
 }
 
 impl ServiceLevel {

@@ -26,10 +26,7 @@ impl History {
     fn new() -> History {
         let names = Names { groups: [0, 1, 2, 2].into(), ..Names::default() };
         let mut oracle = Oracle::new(names);
-        crate::internal::check_runbooks(
-            &mut oracle,
-            [Replication::Copies(COPIED), Replication::Log],
-        );
+        oracle.check_runbooks([Replication::Copies(COPIED), Replication::Log]);
         let routed = HistoryEvent::Led { resource: SITE, to: MAIN };
         History { oracle, events: 0 }.then(CONTROLLER, &[routed])
     }

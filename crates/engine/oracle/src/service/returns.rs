@@ -9,8 +9,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{Action, HistoryEvent, OpId, Outcome, ServiceName, kind};
 
-use crate::internal::to_milliseconds;
-use crate::{Checker, Evidence, Findings, GRACE, Gap, Property};
+use crate::{Checker, Evidence, Findings, GRACE, Gap, Property, to_milliseconds};
 
 pub const PROPERTY: Property = Property {
     name: "service/returns-after-heal",

@@ -8,9 +8,8 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Placed;
 use hadr_faults::Kind;
 use hadr_measure::evidence::MirrorLag;
-use hadr_oracle::internal::to_milliseconds;
 use hadr_oracle::service::acked_writes;
-use hadr_oracle::{Gap, Property, Violation};
+use hadr_oracle::{Gap, Property, Violation, to_milliseconds};
 use hadr_scenario::model::Objective;
 
 use super::ledger::{Cause, Ledger};

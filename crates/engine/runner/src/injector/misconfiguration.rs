@@ -106,7 +106,7 @@ impl FaultInjector {
             (&*self.build_inputs, context);
         let mut names = names.clone();
         let mut build = Build::new(population, self.seed, bugs, sizes, &mut names);
-        hadr_core::internal::programs::provide(&mut build, registry);
+        hadr_core::model::programs::provide(&mut build, registry);
         blueprint(placed, &mut build, registry)
     }
 

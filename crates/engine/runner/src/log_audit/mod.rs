@@ -13,7 +13,6 @@ use hadr_core::engine::time::SimTime;
 use hadr_core::history::{Action, HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
 use hadr_core::model::Names;
 use hadr_measure::Measured;
-use hadr_measure::internal::add_audited_write;
 use hadr_oracle::Violation;
 use hadr_oracle::service::acked_writes;
 use hadr_scenario::Scenario;
@@ -165,7 +164,7 @@ impl Session {
                     self.deliveries.last_move().is_some_and(|at| write.invoked < at);
                 let is_known = !survives || !(is_down || is_left_behind);
                 let is_present = is_known.then_some(survives);
-                add_audited_write(&mut self.measures, *id, write.op, write.ended, is_present);
+                self.measures.add_audited_write(*id, write.op, write.ended, is_present);
             }
         }
     }

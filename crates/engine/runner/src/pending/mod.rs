@@ -125,7 +125,7 @@ impl Session {
             let horizon = SimDuration::from_secs(unit_s).times(count);
 
             record.gaps.push(Gap::Unseen { what: text.clone() });
-            let evidence = record.evidence_mut();
+            let evidence = &mut record.evidence;
             evidence.pending.push(text);
             evidence.horizon_needed = evidence.horizon_needed.max(Some(horizon));
         }

@@ -5,7 +5,6 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::history::Role;
 use hadr_core::model::{Placed, Population, Registry};
 use hadr_faults::Kind;
-use hadr_measure::internal::is_stranded;
 use hadr_scenario::Scenario;
 
 use crate::Session;
@@ -62,7 +61,7 @@ impl<'a> Situation<'a> {
     /// What happens to any other process, such as one in an isolated site, disturbs no request.
     pub fn is_exposed(&self, placed: &Placed) -> bool {
         let mut clients = self.population.all().iter().filter(|client| client.load.is_some());
-        let counts = |client: &Placed| !is_stranded(&self.session.measures, client.process);
+        let counts = |client: &Placed| !self.session.measures.is_stranded(client.process);
         clients.any(|client| counts(client) && self.reaches(client, placed))
     }
 

@@ -3,9 +3,8 @@
 use std::fmt;
 
 use hadr_core::engine::digest::Digest;
-use hadr_core::internal::programs::EXTERNAL_ROLE;
+use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_scenario::Scenario;
-use hadr_scenario::internal::clear_computed_inputs;
 use hadr_scenario::redact::{Redactor, redact_fault};
 
 /// A 128-bit hash, displayed as 32 hexadecimal digits.
@@ -57,6 +56,6 @@ pub(super) fn simulated_part(scenario: &Scenario) -> Scenario {
     for bounds in [&mut simulated.objectives, &mut simulated.expect.measures] {
         bounds.retain(|bound| bound.of_copy().is_some());
     }
-    clear_computed_inputs(&mut simulated);
+    simulated.clear_computed_inputs();
     simulated
 }

@@ -182,7 +182,7 @@ impl CampaignRuns<'_> {
     ) -> (Record, Prefix) {
         let (mut record, prefix) = self.warm_ups.run_with_prefix(cell, seed, repair_delay);
         let mut timeline = std::mem::take(&mut record.timeline);
-        record.evidence_mut().named_events.0 = Vec::new();
+        record.evidence.named_events.0 = Vec::new();
         timeline.retain(|line| self.timelines && line.weight != Weight::Detail);
         timeline.shrink_to_fit();
         if self.timelines {

@@ -6,10 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_oracle::internal::{RECOVERY_GRACE, to_milliseconds};
 use hadr_oracle::role::led_again;
 use hadr_oracle::service::{acked_writes, returns};
-use hadr_oracle::{AFTER_HEALING, Gap, Violation};
+use hadr_oracle::{AFTER_HEALING, GRACE, Gap, Violation, to_milliseconds};
 use hadr_status::{Shortfall, Store};
 
 use super::mechanisms::{self, Mechanism};
@@ -49,7 +48,7 @@ impl Liveness {
     }
 
     fn deadline(&self) -> Option<SimTime> {
-        self.healed.map(|healed| healed + RECOVERY_GRACE)
+        self.healed.map(|healed| healed + GRACE)
     }
 }
 
@@ -65,7 +64,7 @@ impl Session {
         let Some(healed) = liveness.healed.filter(|_| liveness.at_deadline.is_none()) else {
             return;
         };
-        if healed + RECOVERY_GRACE <= now {
+        if healed + GRACE <= now {
             let blockers = self.blockers();
             self.liveness.has_recovered |= blockers.partial.is_empty();
             self.liveness.at_deadline = Some(blockers);

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{EventName, Role};
-use hadr_core::internal::{is_half_open, stalled_connections};
 use hadr_core::model::Placed;
+use hadr_core::{is_half_open, stalled_connections};
 use hadr_faults::{End, InjectionOutcome, Kind};
 use hadr_status::{ProcessState, Report, View};
 

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
-use hadr_measure::internal::is_stranded;
 use hadr_status::{Probe, ProcessState, Shortfall, Store, View, inspector};
 
 use super::liveness::Shortfalls;
@@ -64,7 +63,7 @@ impl PartialOutages {
         let is_running = |process: &ProcessId| view.state(*process) == ProcessState::Running;
         let mut users = BTreeMap::<_, BTreeSet<_>>::new();
         let all = view.population().all().iter();
-        for client in all.filter(|it| !is_stranded(&view.0.measures, it.process)) {
+        for client in all.filter(|it| !view.0.measures.is_stranded(it.process)) {
             let Some(load) = client.load.as_ref().filter(|_| is_running(&client.process)) else {
                 continue;
             };

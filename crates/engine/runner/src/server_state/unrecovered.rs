@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::SimTime;
 use hadr_measure::Measured;
-use hadr_measure::internal::is_stranded;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_oracle::Gap;
 use hadr_status::{Outlook, ProcessState, Shortfall, Store, View, Wait, inspector};
@@ -54,7 +53,7 @@ impl Session {
         for client in self.population.all() {
             if client.load.as_ref().is_some_and(|load| load.service == service)
                 && view.state(client.process) == ProcessState::Running
-                && !is_stranded(&self.measures, client.process)
+                && !self.measures.is_stranded(client.process)
             {
                 for wait in inspector.waits(&view, client, shortfalls) {
                     if !waits.contains(&wait) {
@@ -71,7 +70,7 @@ impl Session {
         let first_fault = self.undisturbed_until(&record.faults);
         let end = record.ended_at;
 
-        let evidence = record.evidence_mut();
+        let evidence = &mut record.evidence;
         evidence.read_resources = Some(state.read_resources.clone());
         for (service, level) in &mut evidence.services {
             if let Some(periods) = state.periods.get(service) {

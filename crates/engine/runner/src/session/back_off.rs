@@ -1,8 +1,7 @@
 //! Slows the probes of a run during a long outage.
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::internal::set_think_time_min;
-use hadr_measure::internal::has_silent_service;
+use hadr_core::set_think_time_min;
 
 use super::{Goal, Session};
 
@@ -23,7 +22,7 @@ impl Session {
         // Without an outage, the gap itself would be the reported bound on the RTO.
         let silent_since = SimTime::START + now.since_start().saturating_sub(FULL_PACE);
         let is_in_long_outage = FULL_PACE <= waited
-            && has_silent_service(&self.measures, silent_since)
+            && self.measures.has_silent_service(silent_since)
             && !matches!(goal, Goal::Audited);
         let gap = waited.scaled(1, WAIT_PER_GAP).min(GAP_MAX);
         let gap = if is_in_long_outage { gap } else { SimDuration::ZERO };

@@ -127,6 +127,15 @@ const DEGRADED_MAX: SimDuration = SimDuration::from_secs(120);
 const INSPECTION: SimDuration = SimDuration::from_millis(100);
 
 impl Session {
+    /// The names of the services and resources in the history.
+    pub fn names(&self) -> &Names {
+        &self.names
+    }
+
+    pub fn registry(&self) -> &Registry {
+        &self.registry
+    }
+
     /// Assembles the world and schedules the fault plan.
     ///
     /// # Errors
@@ -146,7 +155,7 @@ impl Session {
             world.trace();
         }
         if watch.story {
-            hadr_core::internal::keep_log_lines(&mut world);
+            hadr_core::keep_log_lines(&mut world);
         }
         let count = |names: &[String]| u32::try_from(names.len()).expect("the index fits in u32");
         let zero = SimTime::START + scenario.run.warm_up;

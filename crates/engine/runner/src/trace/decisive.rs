@@ -12,7 +12,6 @@ use hadr_core::engine::trigger::DISK_WRITE;
 use hadr_core::history::{HistoryEvent, Position, ResourceName};
 use hadr_faults::Trigger;
 use hadr_oracle::Violation;
-use hadr_oracle::internal::cited_positions;
 
 use super::KindCounts;
 use super::request_errors::ErrorLine;
@@ -86,7 +85,7 @@ impl Session {
         }
         if self.watch.story {
             let failed = errors.iter().filter_map(ErrorLine::request_error);
-            record.evidence_mut().request_errors.0 = failed.collect();
+            record.evidence.request_errors.0 = failed.collect();
             record.timeline.extend(errors.into_iter().map(|error| error.line));
             record.timeline.sort_by_key(|line| line.at);
         }
@@ -170,7 +169,7 @@ impl Session {
 
     /// The evidence, the history of the log entries that it names, and its processes' recoveries.
     fn history_lines(&self, violation: &Violation, end: SimTime) -> Vec<Candidate> {
-        let positions = cited_positions(self.oracle.clone(), end, violation);
+        let positions = self.oracle.clone().cited_positions(end, violation);
         let mut evidence = Vec::from_iter(self.evidence(violation));
         if evidence.iter().any(|(_, event)| *event == HistoryEvent::Healed) {
             // The runner records this between events, so the entries beside it are unrelated.

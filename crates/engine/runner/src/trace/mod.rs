@@ -14,7 +14,6 @@ pub use filter::TraceFilter;
 use hadr_core::collections::OrdSet;
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::SimTime;
-#[doc(hidden)]
 pub use wait_labels::wait_label;
 
 /// The trace of a run. Processes are identified by their index in `lanes`.
@@ -208,7 +207,6 @@ impl Step {
     }
 
     /// Like [`Step::label`], with a readable label in place of a timer's or lock's identifier.
-    #[doc(hidden)]
     pub fn readable_label(&self) -> String {
         match (self.kind, self.message) {
             ("freed", _) => "process teardown".to_owned(),

@@ -40,7 +40,7 @@ impl Trace {
         if matches!(request.heard, RequestResult::InTime | RequestResult::Late) {
             return None;
         }
-        let errors = &record.evidence().request_errors.0;
+        let errors = &record.evidence.request_errors.0;
         let first = errors.partition_point(|failed| failed.at < request.ended);
         errors[first..]
             .iter()

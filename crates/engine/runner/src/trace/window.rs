@@ -56,7 +56,6 @@ const fn next_second(at: SimTime) -> SimTime {
 
 /// Both methods need a session that was just opened with [`crate::Watch::trace`], and `first`, the
 /// record of the same run without tracing.
-#[doc(hidden)]
 impl Session {
     /// Adds the causes of its first violation to `first`, and renumbers its evidence and history.
     pub fn explain_violation(mut self, first: &mut Watched) {

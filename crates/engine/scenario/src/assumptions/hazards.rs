@@ -86,7 +86,7 @@ pub struct Place {
 }
 
 impl Hazard {
-    pub(crate) fn parse(text: &str) -> Result<Vec<Hazard>, SpannedError> {
+    pub fn parse(text: &str) -> Result<Vec<Hazard>, SpannedError> {
         let file = toml::from_str::<File>(text);
         Ok(file.map_err(|error| spanned_serde_error("hazards", &error))?.hazard)
     }

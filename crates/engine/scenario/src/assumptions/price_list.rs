@@ -208,7 +208,7 @@ fn duration<'de, D: Deserializer<'de>>(from: D) -> Result<SimDuration, D::Error>
 }
 
 impl PriceList {
-    pub(crate) fn parse(text: &str) -> Result<PriceList, SpannedError> {
+    pub fn parse(text: &str) -> Result<PriceList, SpannedError> {
         toml::from_str(text).map_err(|error| spanned_serde_error("prices", &error))
     }
 

@@ -46,7 +46,6 @@ impl RowStore {
 
 impl Scenario {
     /// Returns `None` if the Metastore uses a relational database.
-    #[doc(hidden)]
     pub fn metastore_store(&self) -> Option<RowStore> {
         RowStore::named(self.settings.families.get(SECTION)?.keys.get(KEY)?)
     }

@@ -5,7 +5,6 @@ pub mod bounds;
 pub(super) mod fault_kinds;
 pub(super) mod fields;
 mod limits;
-#[doc(hidden)]
 pub mod metastore_store;
 pub(super) mod plan;
 pub mod raw_settings;
@@ -14,7 +13,6 @@ mod recovery;
 mod removed_roles;
 pub(super) mod request;
 pub(crate) mod runbook;
-#[doc(hidden)]
 pub mod settings;
 pub(super) mod suffix;
 pub(super) mod topology;

@@ -83,7 +83,6 @@ impl RawSetting {
 
 impl Sources {
     /// The span of `width` characters starting at `place`.
-    #[doc(hidden)]
     pub fn source_span(&self, place: SourcePos, width: usize) -> SourceSpan {
         let (line, column) = self.line_and_column(place);
         SourceSpan { file: self.name(place.source).to_string(), line, column, width }

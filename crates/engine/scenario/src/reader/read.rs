@@ -171,7 +171,6 @@ fn redacted_hash(root: &Node, vocabulary: &Vocabulary) -> u64 {
 }
 
 /// Hashes everything that can affect a run, which excludes names, comments and expectations.
-#[doc(hidden)]
 pub fn tree_hash(root: &Node) -> u64 {
     let mut root = root.clone();
     if let Value::Table(table) = &mut root.value {

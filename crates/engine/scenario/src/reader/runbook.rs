@@ -1,7 +1,7 @@
 //! Reads the `[runbook]` table into the settings of the site failover processes.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::restart::step_key;
+use hadr_core::model::restart::step_key;
 use hadr_core::model::runbook::{
     Action, CANCEL_ON_RECOVERY, FAILBACK, FAILOVER, KEEP_READ_ONLY, Step, decode, encode,
 };

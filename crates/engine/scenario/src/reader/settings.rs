@@ -36,7 +36,6 @@ pub struct KeyMatch {
 }
 
 /// Looks up a key by its current or deprecated name, with any suffix that it allows.
-#[doc(hidden)]
 pub fn find(rows: &BTreeMap<&'static str, &'static dyn Key>, name: &str) -> Option<KeyMatch> {
     if let Some(key) = rows.get(internal_name("keys", name)) {
         return Some(KeyMatch { key: *key, name: key.name().to_string() });

@@ -104,7 +104,6 @@ impl SpannedError {
 
     /// Like [`Self::unknown`] for names with aliases in `topic`. Matches against both spellings and
     /// suggests only standard names.
-    #[doc(hidden)]
     pub fn unknown_in<'a>(
         topic: &str,
         place: SourcePos,
@@ -155,7 +154,6 @@ impl Sources {
     }
 
     /// Adds a file whose lines are never quoted in diagnostics, because they may contain secrets.
-    #[doc(hidden)]
     pub fn add_unquoted(&mut self, name: &str, text: &str) -> usize {
         let source = self.add(name, text);
         self.files[source].is_quoted = false;
@@ -234,7 +232,6 @@ impl fmt::Display for Diagnostic {
 }
 
 /// Truncates untrusted text to 120 characters.
-#[doc(hidden)]
 pub fn shortened(text: &str) -> String {
     match text.char_indices().nth(120) {
         Some((end, _)) => format!("{}…", &text[..end]),

@@ -6,10 +6,8 @@ pub mod json;
 mod layout;
 pub(super) mod lookalikes;
 pub mod overlay;
-#[doc(hidden)]
 pub mod plain_text;
 pub(super) mod removal;
-#[doc(hidden)]
 pub mod resolve;
 pub mod source;
 pub(super) mod spelling;

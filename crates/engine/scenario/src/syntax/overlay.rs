@@ -38,7 +38,6 @@ pub fn overlay(
 ///
 /// # Errors
 /// Returns the first error in the file or the overrides.
-#[doc(hidden)]
 pub fn redacted_overlay(
     (file, include): (&str, &str),
     sets: &[String],

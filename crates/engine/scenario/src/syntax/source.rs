@@ -24,14 +24,12 @@ pub trait FileReader {
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
 
     /// Whether the file was merged from its includes, and so may be as large as all of them.
-    #[doc(hidden)]
     fn is_resolved(&self, _path: &str) -> bool {
         false
     }
 }
 
 /// Size limit for scenario and imported files. The largest known real export is half as large.
-#[doc(hidden)]
 pub const FILE_BYTES_MAX: usize = 1 << 20;
 const INCLUDE_DEPTH_MAX: usize = 8;
 /// Files in one scenario.
@@ -205,7 +203,6 @@ impl Merged {
 const BUILTIN: &str = "builtin/";
 
 /// Resolves `other` relative to the folder of `path`.
-#[doc(hidden)]
 pub fn resolve_path(path: &str, other: &str) -> String {
     let is_absolute = other.starts_with('/') || other.starts_with(BUILTIN);
     match path.rsplit_once('/') {

@@ -1,9 +1,8 @@
 //! Checks a member's responses to its peers and its clients. `hadr_raft` counts the quorums.
 
 use hadr_core::protocol::action_check::{Checked, require};
-use hadr_raft::internal::{DurabilityCheck, VoterChecks};
 use hadr_raft::ticked::{Message, Output};
-use hadr_raft::{OpId, Replica, Response, Server};
+use hadr_raft::{DurabilityCheck, OpId, Replica, Response, Server, VoterChecks};
 
 use super::wal::Proposal;
 

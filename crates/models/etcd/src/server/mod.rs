@@ -74,7 +74,7 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
         raft: ticked::Options { election_ticks, pre_vote: config.get(keys::PRE_VOTE) },
         retries_reads: config.profile() != keys::ETCD_3_4,
         syncs_at_start: config.profile() == keys::ETCD_3_5_PATCHED
-            || build.is_injected(crate::internal::FIX.name),
+            || build.is_injected(crate::FIX.name),
         start: config.get(keys::HADR_START),
         resource: build.resource(&group.map_or(ETCD.into(), |group| format!("{ETCD}/{group}"))),
     };

@@ -15,7 +15,7 @@ use hadr_core::engine::digest::hash;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::true_time;
+use hadr_core::true_time;
 use hadr_zookeeper::api::{WatchKind, ZkAnswer, ZkError, ZkResult};
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use serde_json::{Value, json};

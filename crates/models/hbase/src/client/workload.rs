@@ -5,8 +5,8 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::digest::name_hash;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, Purpose, Tag, below};
 use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
-use hadr_core::internal::serving_site::ServingSite;
+use hadr_core::model::restart::{RestartEvent, RestartListener};
+use hadr_core::model::serving_site::ServingSite;
 use hadr_core::model::{Build, Operation, Operations, Placed};
 use hadr_zookeeper::client_lib::ZkClientLib;
 

@@ -6,11 +6,11 @@ use hadr_core::history::ContentHash;
 use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
 use hadr_core::rpc::retry::Failure;
+use hadr_hdfs::LEASE_RECOVERY_TIMED_OUT;
 use hadr_hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
 };
 use hadr_hdfs::api::{StreamClient, StreamOutcome, rename_directory};
-use hadr_hdfs::internal::LEASE_RECOVERY_TIMED_OUT;
 
 use super::action_checks::FencingCheck;
 use super::region::Edit;

@@ -2,7 +2,7 @@
 
 use hadr_core::engine::id::ProcessId;
 use hadr_hdfs::api::client_namenode::FilePath;
-use hadr_hdfs::internal::hbase_directory as directory;
+use hadr_hdfs::hbase_directory as directory;
 
 use crate::names::{RegionId, ServerName};
 

@@ -6,7 +6,6 @@ pub mod client_admin;
 pub mod client_namenode;
 pub mod data_transfer;
 pub mod datanode_protocol;
-#[doc(hidden)]
 pub mod delegation_token;
 pub(crate) mod encoding;
 pub mod ha_service;

@@ -15,7 +15,7 @@ use std::collections::VecDeque;
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use hadr_core::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag};
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng;
 use hadr_core::engine::storage::volume::{FileName, Record};
@@ -35,7 +35,6 @@ use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath, FileS
 use super::streams::{DfsClient, Ended, Found};
 use crate::api::encoding::STREAMED_CONTENT;
 use crate::api::{StreamClient, StreamEvent, StreamOutcome};
-use crate::internal::FINAL_RUN_PORT;
 use crate::keys::HADOOP_3_4;
 
 key_table! {
@@ -717,3 +716,7 @@ impl Process for DistCp {
         }
     }
 }
+
+/// Like `JOB_PORT`, for a DistCp run after the writers have been stopped. That run first closes
+/// the source's open files (`hdfs debug recoverLease`), since it would otherwise miss their ends.
+pub const FINAL_RUN_PORT: Port = Port(11001);

@@ -5,7 +5,6 @@
 use hadr_core::engine::time::SimDuration;
 
 use super::effects::ScriptEffect;
-use crate::internal::script_name;
 
 /// The default sshd port.
 pub const SSH_PORT: u16 = 22;
@@ -233,6 +232,11 @@ fn parse_row(line: &str, default_duration: SimDuration) -> Result<Row, String> {
         end => (ShellEnd::read(end).ok_or_else(syntax_error)?, None),
     };
     Ok(Row { command: command.trim().to_string(), outcome: Shell { ends, after }, effect })
+}
+
+/// The program of a fencing command, or the name of a fencer class, without its arguments.
+pub fn script_name(command: &str) -> &str {
+    command.trim().split(|c: char| c.is_whitespace() || c == '(').next().unwrap_or_default()
 }
 
 #[cfg(test)]

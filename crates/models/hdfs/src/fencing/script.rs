@@ -6,8 +6,8 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
-use hadr_core::internal::true_time;
 use hadr_core::model::{CommandSpec, Population};
+use hadr_core::true_time;
 
 use super::methods::ShellEnd;
 

@@ -32,7 +32,6 @@ use crate::segment_fetch::FetchStep;
 mod action_checks;
 mod disk;
 mod http;
-#[doc(hidden)]
 pub mod inspect;
 mod lag;
 mod loaded_journal;

@@ -8,7 +8,6 @@ pub mod failover;
 pub(crate) mod heap;
 pub mod journal;
 pub mod namenode;
-#[doc(hidden)]
 pub mod security;
 pub(crate) mod snapshots;
 

@@ -2,7 +2,7 @@
 
 use hadr_core::engine::meters::{MeterKey, Meters};
 use hadr_core::engine::metrics::{Metric, Scrape};
-use hadr_core::internal::status_scrape::is_status_only;
+use hadr_core::engine::status_scrape::is_status_only;
 use hadr_status::Report;
 
 use super::NameNode;

@@ -10,10 +10,10 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::ContentHash;
-use hadr_core::internal::slow_start;
 use hadr_core::model::TracepointSpec;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
 use hadr_core::rpc::retry::{Failure, ProxyId};
+use hadr_core::slow_start;
 
 use super::input::Found;
 use super::peer::{Peer, PeerEvent};

@@ -5,7 +5,6 @@
 //! Upstream: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`. See
 //! docs/systems/hdfs-zkfc.md.
 
-#[doc(hidden)]
 pub mod access;
 mod action_checks;
 #[cfg(test)]

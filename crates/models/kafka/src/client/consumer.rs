@@ -8,7 +8,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Input, Process, SimDuration, Tag, Timer};
 use hadr_core::history::Outcome;
-use hadr_core::internal::restart::RestartEvent;
+use hadr_core::model::restart::RestartEvent;
 use hadr_core::model::{Build, Load, Operation, Operations, Placed, Population};
 use hadr_status::delivery::{CONSUMED, PASSED};
 

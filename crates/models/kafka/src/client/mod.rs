@@ -13,7 +13,7 @@ pub(crate) use consumer::Consumer;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::{Ctx, Input, Process, Tag};
 use hadr_core::history::{Outcome, ServiceName};
-use hadr_core::internal::restart::RestartEvent;
+use hadr_core::model::restart::RestartEvent;
 use hadr_core::model::{Build, Load, Operation, Operations, Placed};
 use redirection::Redirection;
 use sender::{Call, Completed, Sender};

@@ -2,8 +2,8 @@
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Conn, ConnEvent, Ctx};
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
-use hadr_core::internal::serving_site::ServingSite;
+use hadr_core::model::restart::{RestartEvent, RestartListener};
+use hadr_core::model::serving_site::ServingSite;
 use hadr_core::model::{Build, Placed};
 
 use crate::library::metadata::Bootstrap;

@@ -10,7 +10,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::handshake::{CALENDAR_START, Carrier};
 use hadr_core::engine::{Conn, Ctx, FileName, Process, Record, SimDuration, Slot, Tag, Wall};
 use hadr_hdfs::namenode::ROLE_ACTIVE;
-use hadr_hms::internal::{TokenAnswer, TokenCall, TokenStore};
+use hadr_hms::{TokenAnswer, TokenCall, TokenStore};
 
 use super::action_checks::ActionChecks;
 use super::login::{CREDENTIALS, Login};

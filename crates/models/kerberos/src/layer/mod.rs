@@ -17,9 +17,9 @@ use std::sync::Arc;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Slot, Tag, Wall};
-use hadr_core::internal::restart::ApplicationAdmin;
+use hadr_core::model::restart::ApplicationAdmin;
 use hadr_core::mutation;
-use hadr_hms::internal::TokenStore;
+use hadr_hms::TokenStore;
 use hadr_status::Report;
 
 use self::acceptor::Acceptor;

@@ -109,7 +109,7 @@ impl Policy {
             is_daemon: DAEMONS.contains(&role),
             is_namenode: role == "namenode",
             is_fresh: placed.load.as_ref().is_some_and(|load| load.fresh),
-            uses_metastore_token: hadr_hms::internal::uses_token(placed),
+            uses_metastore_token: hadr_hms::uses_token(placed),
             relogin_interval: SimDuration::from_secs(
                 hadoop.get(keys::MIN_SECONDS_BEFORE_RELOGIN).min(u32::MAX.into()),
             ),

@@ -25,7 +25,7 @@ pub(super) const NAME_MOVED: TracepointSpec = TracepointSpec {
 };
 
 /// The registry entry for DNS, without roles.
-pub(crate) const SYSTEM: System = System {
+pub const SYSTEM: System = System {
     name: "dns",
     model_version: 3,
     roles: &[],

@@ -33,7 +33,7 @@ pub const REAL_SERVER_UP: EventSpec =
     EventSpec { name: "lvs/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
 /// The registry entry for keepalived, without roles.
-pub(crate) const SYSTEM: System = System {
+pub const SYSTEM: System = System {
     name: "keepalived",
     model_version: 4,
     roles: &[],

@@ -18,7 +18,7 @@ pub const UP: EventSpec =
     EventSpec { name: "proxy/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
 /// The registry entry for HAProxy, without roles.
-pub(crate) const SYSTEM: System = System {
+pub const SYSTEM: System = System {
     name: "proxy",
     model_version: 5,
     roles: &[],
@@ -55,7 +55,6 @@ pub(crate) const SYSTEM: System = System {
 ///
 /// # Errors
 /// There is no such server, or `backup` names an unknown one.
-#[doc(hidden)]
 pub fn tcp_balancer<I: Interface + Clone + Send>(
     role: &str,
     port: Port,
@@ -70,7 +69,6 @@ pub fn tcp_balancer<I: Interface + Clone + Send>(
 ///
 /// # Errors
 /// Fails if there is no server or a setting names an unknown one.
-#[doc(hidden)]
 pub fn build_http_balancer<I: Interface + Clone + Send>(
     backend: (&str, Port),
     request: I::Message,

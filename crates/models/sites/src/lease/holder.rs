@@ -13,7 +13,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration, Wall};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
 use hadr_rdbms::api::{DatabaseCommand, DatabaseConsole, MySql, Packet, Reply, Statement};
-use hadr_rdbms::internal::{DELAYED_PROMOTION, DEMOTION};
+use hadr_rdbms::{DELAYED_PROMOTION, DEMOTION};
 
 use super::placement::Leases;
 use super::transfer::{Progress, Transfer};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Process;
 use hadr_core::engine::time::SimDuration;
-use hadr_core::internal::serving_site::representative;
+use hadr_core::model::serving_site::representative;
 use hadr_core::model::{Companion, Placed, Population};
 use hadr_hdfs::dual_ingest::HADR_DUAL_INGEST_OTHER;
 use hadr_rdbms::keys::GROUP_NAME;

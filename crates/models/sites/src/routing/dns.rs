@@ -3,7 +3,8 @@
 use hadr_core::engine::process::Process;
 use hadr_core::model::{Build, Placed, RoleSpec, System};
 use hadr_hms::api::{HMS_PORT, ThriftHiveMetastore};
-use hadr_routing::internal::{DNS, NameServer};
+use hadr_routing::NameServer;
+use hadr_routing::dns::system::SYSTEM as DNS;
 
 use super::METASTORE;
 

@@ -5,8 +5,9 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Input, Port, Process};
 use hadr_core::model::{Build, Placed, RoleSpec, System};
 use hadr_hms::api::{HMS_PORT, ThriftHiveMetastore};
-use hadr_routing::internal::{Director, Endpoints, KEEPALIVED, Keepalived, Servers};
 use hadr_routing::keepalived::keys;
+use hadr_routing::keepalived::system::SYSTEM as KEEPALIVED;
+use hadr_routing::{Director, Endpoints, Keepalived, Servers};
 
 use super::METASTORE;
 

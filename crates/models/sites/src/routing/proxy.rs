@@ -8,8 +8,9 @@ use hadr_rdbms::api::{
     MYSQL_PORT, MySql, PATRONI_PORT, Packet, PatroniApi, Reply, RestMessage, Statement,
 };
 use hadr_rdbms::system::patroni_of;
-use hadr_routing::internal::{AgentProbe, HealthProbe, PROXY, build_balancer};
+use hadr_routing::proxy::system::SYSTEM as PROXY;
 use hadr_routing::proxy::system::tcp_balancer;
+use hadr_routing::{AgentProbe, HealthProbe, build_balancer};
 
 use super::METASTORE;
 

@@ -10,7 +10,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::random::rng::Ratio;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Tag, Timer};
 use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
-use hadr_core::internal::restart::{RestartEvent, RestartListener};
+use hadr_core::model::restart::{RestartEvent, RestartListener};
 use hadr_core::model::{Operation, Operations};
 use hadr_core::rpc::retry::Failure;
 use outcomes::Outcomes;

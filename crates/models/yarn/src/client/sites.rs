@@ -1,7 +1,7 @@
 //! What a client needs if it reaches YARN through DNS names that move between sites.
 
-use hadr_core::internal::restart::RestartListener;
-use hadr_core::internal::serving_site::ServingSite;
+use hadr_core::model::restart::RestartListener;
+use hadr_core::model::serving_site::ServingSite;
 use hadr_core::model::{Build, Placed};
 
 use super::scheduler::Scheduler;

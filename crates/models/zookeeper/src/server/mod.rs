@@ -10,7 +10,6 @@ mod disk;
 mod election_port;
 mod expiry_check;
 mod files;
-#[doc(hidden)]
 pub mod front_end;
 mod inspection;
 mod large_tree;

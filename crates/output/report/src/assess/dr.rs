@@ -1,7 +1,7 @@
 //! The inputs and the table of the DR designs, as text.
 
 use hadr_assess::dr::DrStudy;
-use hadr_campaign::internal::Grade;
+use hadr_campaign::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure};
 
 use super::wording::verdict;

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
-use hadr_check::Severity;
-use hadr_check::internal::count_mistakes;
+use hadr_check::{Severity, count_mistakes};
 
 use super::leftovers;
 use super::rows::{Row, duration, known_rto, rows};

@@ -3,11 +3,10 @@
 use hadr_assess::ClusterAssessment;
 use hadr_assess::dr::DrStudy;
 use hadr_assess::outcome::Outcome;
-use hadr_campaign::internal::Grade;
+use hadr_campaign::Grade;
 use hadr_campaign::recovery::FigureKind;
-use hadr_check::Severity;
-use hadr_check::internal::{Mistake, mistakes};
-use hadr_import::internal::Fate;
+use hadr_check::{Mistake, Severity, mistakes};
+use hadr_import::Fate;
 use serde_json::{Value, json};
 
 use super::wording::{self, some};

@@ -7,9 +7,8 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::{Change, Edit, urgency};
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::recovery::Figure;
-use hadr_check::Severity;
-use hadr_check::internal::mistakes;
-use hadr_import::internal::{Coverage, StandIn};
+use hadr_check::{Severity, mistakes};
+use hadr_import::{Coverage, StandIn};
 use hadr_systems::graph::role_label;
 use hadr_text::{WIDTH, clipped, paragraph, plural};
 
@@ -92,8 +91,7 @@ fn recovery(outcome: &Outcome) -> String {
 
 /// The data loss, and any split brain that clients notice.
 fn harm(outcome: &Outcome) -> String {
-    let is_intact =
-        outcome.rpo != Figure::UNKNOWN && !hadr_campaign::internal::is_loss(outcome.rpo);
+    let is_intact = outcome.rpo != Figure::UNKNOWN && !hadr_campaign::is_loss(outcome.rpo);
     let loss = match outcome.rpo == Figure::UNKNOWN && !outcome.lossy_services.is_empty() {
         true => "some".to_string(),
         false if is_intact => "none".to_string(),

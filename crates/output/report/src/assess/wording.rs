@@ -5,10 +5,9 @@ use std::collections::BTreeSet;
 use hadr_assess::ClusterAssessment;
 use hadr_assess::degradation::Degraded;
 use hadr_assess::outcome::Outcome;
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::internal::Grade;
-use hadr_check::Finding;
-use hadr_check::internal::Mistake;
+use hadr_check::{Finding, Mistake};
 use hadr_systems::graph::{Impact, Kind};
 use hadr_text::plural;
 

@@ -1,6 +1,6 @@
 //! What a result does not cover: services that are left out, and servers that were assumed.
 
-use hadr_import::internal::{AssumedServers, Basis, Coverage, Fate, Inventory, Location, StandIn};
+use hadr_import::{AssumedServers, Basis, Coverage, Fate, Inventory, Location, StandIn};
 use hadr_text::{WIDTH, wrap};
 use serde_json::{Value, json};
 

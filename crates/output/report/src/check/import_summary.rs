@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use hadr_assess::inspection::Inspection;
-use hadr_import::internal::coverage;
 use hadr_import::{PathImport, name_list};
 use hadr_text::{WIDTH, plural, wrap};
 
@@ -16,7 +15,7 @@ const LIST_WIDTH: usize = 160;
 /// Renders the summary. It fits one screen unless `is_verbose`, which lists everything.
 pub fn summary(inspection: &Inspection, import: &PathImport, is_verbose: bool) -> String {
     let mut rows = cluster(inspection, import);
-    let differences = super::coverage::contradictions(&coverage(import).inventory);
+    let differences = super::coverage::contradictions(&import.coverage.inventory);
     rows.extend(differences.iter().map(|sentence| row("files differ", sentence)));
     let (notes, unused) = (&import.imported.notes, &import.imported.unused);
     if is_verbose {

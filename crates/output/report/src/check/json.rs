@@ -1,8 +1,10 @@
 //! Machine-readable output of `hadr check`: `hadr.check/1` JSON, SARIF 2.1.0 and GitHub workflow
 //! commands.
 
-use hadr_check::internal::{Mistake, count_mistakes, mistakes};
-use hadr_check::{CheckReport, Finding, Observation, Proof, Rule, Severity, SourceSpan};
+use hadr_check::{
+    CheckReport, Finding, Mistake, Observation, Proof, Rule, Severity, SourceSpan, count_mistakes,
+    mistakes,
+};
 use hadr_systems::check_families;
 use serde_json::{Value, json};
 

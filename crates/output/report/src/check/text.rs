@@ -2,8 +2,7 @@
 //! minimal cut sets and the totals.
 
 use hadr_check::cut_sets::Cut;
-use hadr_check::internal::{Mistake, count_mistakes, mistakes};
-use hadr_check::{CheckReport, Finding, Goal, Proof, Severity};
+use hadr_check::{CheckReport, Finding, Goal, Mistake, Proof, Severity, count_mistakes, mistakes};
 use hadr_text::{WIDTH, plural, wrap};
 
 use crate::format::paint::{Ink, Paint};

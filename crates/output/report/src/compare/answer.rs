@@ -1,7 +1,7 @@
 //! States the recommendation and how sure it is.
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
-use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::FailureClass;
 use hadr_text::plural;
 

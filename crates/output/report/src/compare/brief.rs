@@ -1,7 +1,7 @@
 //! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, ClassFigures, DesignAssessment};
-use hadr_campaign::internal::Grade;
 use hadr_campaign::recovery::{FailureClass, Figure};
 use hadr_campaign::summary::Summary;
 use hadr_text::{WIDTH, paragraph, wrap_name};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
-use hadr_campaign::internal::{Basis, Grade, basis_of};
 use hadr_campaign::recovery::Figure;
+use hadr_campaign::{Basis, Grade, basis_of};
 use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::plural;
 

@@ -4,8 +4,8 @@
 //! Each RTO carries flags such as data loss, because a design that diverges may also have the
 //! shortest outage.
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::Assessment;
-use hadr_campaign::internal::Grade;
 use hadr_campaign::level::level;
 use hadr_campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
 use hadr_core::engine::time::SimDuration;

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::compare::{Cell, Comparison};
-use hadr_campaign::internal::{counted_runs, failover_time};
+use hadr_campaign::compare::{Cell, Comparison, counted_runs};
+use hadr_campaign::failover_time;
 use hadr_core::engine::time::SimDuration;
-use hadr_runner::internal::evidence;
 use hadr_runner::record::{Record, Rto, ServiceRecord};
 
 use super::phase_columns::PhaseColumns;
@@ -144,7 +143,7 @@ impl Labels<'_> {
 
 fn details(record: &Record, service: &ServiceRecord, is_counted: bool) -> [String; 8] {
     let measure = &service.measure;
-    let level = evidence(record).services.get(&service.name);
+    let level = record.evidence.services.get(&service.name);
     let has_fault = record.faults.iter().any(|fault| fault.at.is_some());
     // A censored RTO runs until the horizon, even if the service was healthy by then.
     let seen_down = measure.outages.iter().map(|outage| outage.to.since(outage.onset)).max();
@@ -162,7 +161,7 @@ fn details(record: &Record, service: &ServiceRecord, is_counted: bool) -> [Strin
 
 /// Empty for a run that an earlier release stored.
 fn service_level(record: &Record, service: &ServiceRecord) -> [String; 9] {
-    let Some(level) = evidence(record).services.get(&service.name) else {
+    let Some(level) = record.evidence.services.get(&service.name) else {
         return Default::default();
     };
     [

@@ -1,7 +1,7 @@
 //! Builds the comparison tables, one per disaster and service, independently of output format.
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellAssessment};
-use hadr_campaign::internal::Grade;
 use hadr_campaign::summary::{
     CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
     Summary, graded,

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use hadr_campaign::fuzz::FailingRun;
 use hadr_campaign::fuzz::cause::{Cause, CauseGroup, Causes};
-use hadr_campaign::internal::{Accepted, Share, exceeded};
+use hadr_campaign::{Accepted, Share, exceeded};
 use hadr_scenario::serialize;
 use hadr_systems::known_bugs;
 use hadr_text::plural;

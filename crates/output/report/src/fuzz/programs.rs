@@ -6,7 +6,6 @@ use hadr_core::history::EventName;
 use hadr_external::inspection::{Inspection, ProgramState};
 use hadr_external::system::SESSION;
 use hadr_runner::Record;
-use hadr_runner::internal::events_named;
 use serde_json::{Value, json};
 
 /// The JSON has the other nodes.
@@ -14,7 +13,7 @@ const NODES_SHOWN_MAX: usize = 30;
 
 /// The process that opened a session, perhaps before it restarted.
 fn owner(session: u64, record: &Record) -> Option<&str> {
-    let mut events = events_named(record, EventName::named(SESSION));
+    let mut events = record.events_named(EventName::named(SESSION));
     events.find(|event| event.fields[1] == session).map(|event| event.process.as_str())
 }
 

@@ -225,9 +225,7 @@ impl Wording {
 
     fn deciding_assumption(self, assumption: &DecidingAssumption, outcome: &Outcome) -> String {
         let quantity = |value: f64| match assumption.unit {
-            Unit::S => {
-                self.exact(Seconds(SimDuration::from_secs(hadr_campaign::internal::whole(value))))
-            }
+            Unit::S => self.exact(Seconds(SimDuration::from_secs(hadr_campaign::whole(value)))),
             Unit::GbitS => self.bandwidth(value),
             Unit::Factor => number(value),
         };

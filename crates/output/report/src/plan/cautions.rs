@@ -1,6 +1,6 @@
 //! The notes that qualify a plan, and the order in which the screen shows them.
 
-use hadr_campaign::internal::Basis;
+use hadr_campaign::Basis;
 use hadr_campaign::recovery::Seconds;
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::Disaster;

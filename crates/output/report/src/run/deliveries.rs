@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use hadr_runner::Record;
-use hadr_runner::internal::evidence;
 use hadr_systems::notes::deliveries::{
     consumption_text, is_behind, is_worth_showing, lag_text, mishandled, severity,
 };
@@ -18,7 +17,7 @@ pub(super) struct Finding {
 }
 
 pub(super) fn findings(record: &Record) -> Vec<Finding> {
-    let found = evidence(record);
+    let found = &record.evidence;
     let mut lags = Vec::from_iter(found.mirror_lags.iter().filter(|lag| is_worth_showing(lag)));
     lags.sort_by_key(|lag| Reverse(severity(lag)));
     let lags = lags.into_iter().enumerate().map(|(index, lag)| Finding {
@@ -36,7 +35,7 @@ pub(super) fn findings(record: &Record) -> Vec<Finding> {
 
 /// Adds `copies`, `mirrors` and `consumer_groups` to a run that has them.
 pub(super) fn add_to(run: &mut Value, record: &Record) {
-    let found = evidence(record);
+    let found = &record.evidence;
     for lag in &found.mirror_lags {
         let mut copy = json!({
             "lag_max_s": seconds(lag.lag_max),

@@ -1,6 +1,6 @@
 //! Describes the staleness of reads, and the harms that a run could not have seen.
 
-use hadr_campaign::internal::Grade;
+use hadr_campaign::Grade;
 use hadr_runner::record::{Record, ResourceRecord, ServiceRecord};
 use hadr_text::rounded;
 

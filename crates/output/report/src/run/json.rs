@@ -61,7 +61,7 @@ pub fn run(record: &Record) -> Value {
         "warnings": [],
         "reproduce": record.reproduce,
     });
-    if let Some(jobs) = hadr_runner::internal::evidence(record).jobs {
+    if let Some(jobs) = record.evidence.jobs {
         value["jobs"] = crate::jobs::json(jobs);
     }
     super::deliveries::add_to(&mut value, record);

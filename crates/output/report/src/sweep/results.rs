@@ -1,7 +1,7 @@
 //! Assembles the text and the files of a finished sweep.
 
+use hadr_campaign::FailoverSummary;
 use hadr_campaign::compare::Comparison;
-use hadr_campaign::internal::FailoverSummary;
 use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary, summarize};
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;

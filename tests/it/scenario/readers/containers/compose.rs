@@ -112,7 +112,7 @@ fn each_service_is_checked_as_its_own_server() {
         .replace("environment:", "environment:\n      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1");
     let checked = file("compose.yml", text).unwrap();
     assert_eq!(checked.location("kafka/temporary-directory"), "compose.yml:2");
-    let mistakes = hadr_check::internal::mistakes(&checked.report.findings);
+    let mistakes = hadr_check::mistakes(&checked.report.findings);
     let mut places =
         Vec::from_iter(mistakes.iter().map(|it| (it.finding.rule.id, it.places.len())));
     places.sort_unstable();

@@ -8,7 +8,7 @@ mod redundancy;
 mod secrets;
 mod strimzi;
 
-use hadr_import::internal::{Operation, coverage, spell};
+use hadr_import::{Operation, spell};
 
 use super::*;
 

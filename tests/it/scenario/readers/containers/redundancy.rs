@@ -4,7 +4,7 @@ use super::*;
 
 /// The roles that have an assumed server.
 fn assumed(checked: &Checked) -> Vec<&str> {
-    coverage(&checked.import).assumed.iter().map(|it| it.role).collect()
+    checked.import.coverage.assumed.iter().map(|it| it.role).collect()
 }
 
 fn without(text: &str, part: &str) -> String {

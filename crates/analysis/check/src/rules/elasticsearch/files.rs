@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_import::internal::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
-use hadr_import::name_list;
+use hadr_import::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY, name_list};
 use hadr_scenario::RawSetting;
 use hadr_scenario::syntax::diagnostic::distance;
 

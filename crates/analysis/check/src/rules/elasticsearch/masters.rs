@@ -1,6 +1,6 @@
 //! Rules for master-eligible nodes, bootstrapping and discovery.
 
-use hadr_import::internal::NO_SEEDS;
+use hadr_import::NO_SEEDS;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{ADMIN, Cluster, NODE, OUTAGE, ROLES, SEEDS, kill};

@@ -596,7 +596,6 @@ impl<'a> Ctx<'a> {
     }
 
     /// Records the violation that an action check has found, if any.
-    #[doc(hidden)]
     #[inline]
     pub fn check(&mut self, checked: Result<(), &'static str>) {
         if let Err(name) = checked {

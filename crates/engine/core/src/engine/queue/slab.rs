@@ -10,7 +10,6 @@ const HANDSHAKE: u32 = 1 << 31;
 
 impl Slot {
     /// Whether the message was sent with `Ctx::send_handshake`.
-    #[doc(hidden)]
     pub const fn is_handshake(self) -> bool {
         self.index & HANDSHAKE != 0
     }

@@ -119,7 +119,6 @@ impl Ctx<'_> {
     }
 
     /// The size of this process's disk in bytes, or `None` if it has no capacity.
-    #[doc(hidden)]
     pub fn disk_capacity(&self) -> Option<u64> {
         self.core.disk_usage(self.me()).map(|(_, capacity)| capacity)
     }

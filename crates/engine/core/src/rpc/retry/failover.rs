@@ -27,7 +27,6 @@ pub enum Failure {
 
 impl Failure {
     /// The exception that a Hadoop client logs.
-    #[doc(hidden)]
     pub const fn exception(self) -> &'static str {
         match self {
             Failure::Local(local) => match local {

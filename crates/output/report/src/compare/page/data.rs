@@ -1,6 +1,6 @@
 //! Builds the display-only data that the comparison page embeds beside `summary.json`.
 
-use hadr_campaign::internal::Grade;
+use hadr_campaign::Grade;
 use hadr_campaign::layout::{Layout, SiteSummary};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
 use hadr_campaign::summary::{CellSummary, Rpo, Step, Summary};

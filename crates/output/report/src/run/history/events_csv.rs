@@ -7,7 +7,6 @@ use hadr_core::history::{
     HistoryEvent, OpId, Outcome, Position, ResourceName, Role, ServiceName, Term,
 };
 use hadr_runner::Session;
-use hadr_runner::internal::{names, registry};
 
 use super::outcome_name;
 use super::requests_csv::Requests;
@@ -22,8 +21,8 @@ const HEADER: [&str; 12] = [
 const TERM_MAX: u64 = 0xffff_ffff;
 
 pub(super) fn table(history: &[Stamped], requests: &Requests, session: &Session) -> String {
-    let names = names(session);
-    let noted = registry(session).events().map(|spec| (spec.event_name(), spec.name));
+    let names = session.names();
+    let noted = session.registry().events().map(|spec| (spec.event_name(), spec.name));
     let noted = BTreeMap::from_iter(noted);
     let name_in = |all: &[String], id: u32| all.get(id as usize).map(|name| as_text(name));
 

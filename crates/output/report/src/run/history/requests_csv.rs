@@ -7,7 +7,6 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
 use hadr_runner::Session;
-use hadr_runner::internal::names;
 
 use super::outcome_name;
 use crate::format::csv_table::{self, as_text, optional};
@@ -92,7 +91,7 @@ impl Requests {
     }
 
     pub(super) fn table(&self, session: &Session) -> String {
-        let services = &names(session).services;
+        let services = &session.names().services;
         let rows = (1_usize..).zip(&self.all).map(|(number, request)| {
             let end = request.end.map(|(at, _)| at);
             [

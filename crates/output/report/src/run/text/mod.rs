@@ -9,7 +9,7 @@ mod summary;
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::internal::Grade;
+use hadr_campaign::Grade;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_runner::record::{
     Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,

@@ -2,10 +2,9 @@
 
 use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
-use hadr_runner::internal::{events_named, evidence};
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_text::{hanging, plural, rounded};
-use hadr_yarn::internal::JOB_TOTALS;
+use hadr_yarn::JOB_TOTALS;
 
 use super::{TextOptions, line, loss_text, merged_outage_note, missing_phases_note};
 use crate::format::columns;
@@ -19,7 +18,7 @@ pub(super) fn write(page: &mut String, record: &Record, options: TextOptions) {
     let destroyed = record.destroyed_data();
     let no_loss = if destroyed.is_empty() { "no data loss" } else { "no new writes lost" };
     write_table(page, record, no_loss, options);
-    if let Some(jobs) = evidence(record).jobs {
+    if let Some(jobs) = record.evidence.jobs {
         line(page, &hanging("jobs  ", &jobs::text(jobs)));
     } else if let Some(totals) = stored_job_totals(record) {
         line(page, &hanging("jobs  ", totals));
@@ -35,11 +34,11 @@ pub(super) fn write(page: &mut String, record: &Record, options: TextOptions) {
 
 /// A run that an earlier release stored has YARN's job totals only as an event.
 fn stored_job_totals(record: &Record) -> Option<&str> {
-    if evidence(record).named_events.0.is_empty() {
+    if record.evidence.named_events.0.is_empty() {
         // An earlier release stored only the timeline.
         return record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "));
     }
-    let message = &events_named(record, JOB_TOTALS.event_name()).last()?.message;
+    let message = &record.events_named(JOB_TOTALS.event_name()).last()?.message;
     Some(message.split_once(": ").map_or(message, |(_subject, totals)| totals))
 }
 

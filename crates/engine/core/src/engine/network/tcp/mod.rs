@@ -34,7 +34,7 @@ use crate::engine::process::{Conn, ConnEvent, Gate, Input, Interface, Port, Slot
 use crate::engine::queue::event::{Event, SegmentKind};
 use crate::engine::random::rng::{CounterRng, Purpose};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::internal::port_check::PortCheck;
+use crate::rpc::port_check::PortCheck;
 
 /// `tcp_syn_retries`: retries at 1, 3, 7, 15, 31 and 63 s, and times out at 127 s.
 const SYN_RETRIES: u8 = 6;

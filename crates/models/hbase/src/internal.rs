@@ -1,3 +1,0 @@
-//! For the other crates of this workspace. `hadr` does not export it.
-
-pub use crate::replication::copies::copy_specs;
