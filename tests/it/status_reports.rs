@@ -17,7 +17,7 @@ impl Process for Server {
     fn export_metrics(&self, scrape: &mut Scrape) {
         // This label has the form of a report.
         scrape.add_labelled(METRIC, ("report", LabelValue::Text("\"Starting\"".into())), 1);
-        self.0.iter().for_each(|report| report.export(scrape));
+        self.0.iter().cloned().for_each(|report| report.export(scrape));
     }
 }
 
@@ -48,7 +48,6 @@ fn reports_round_trip_through_a_scrape() {
     world.step();
 
     let samples = world.scrape(server).expect("the server is running");
-    assert_eq!(Vec::from_iter(samples.iter().filter_map(Report::read)), reports);
-    let metrics = samples.iter().filter(|sample| !Report::is_in(sample));
-    assert_eq!(Vec::from_iter(metrics.map(|sample| sample.metric)), [METRIC]);
+    assert_eq!(world.reports::<Report>(server), reports);
+    assert_eq!(Vec::from_iter(samples.iter().map(|sample| sample.metric)), [METRIC]);
 }

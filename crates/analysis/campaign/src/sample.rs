@@ -29,7 +29,8 @@ pub fn comparison(runs: u64) -> Comparison {
             let bound = Bound { low: 0, high: Some(60_000_000_000) };
             let text = "rto_p95 < 60s".to_owned();
             let (measure, statistic) = (Measure::Rto, Statistic::Quantile(950));
-            let objective = Objective { text, service: None, measure, statistic, bound };
+            let objective =
+                Objective { copy: None, text, service: None, measure, statistic, bound };
             let service = "hdfs-meta-write".to_owned();
             let asked = Objectives { objectives: vec![objective], service };
             cells.push(Cell { architecture, disaster, scenario, asked, every: None });

@@ -60,7 +60,7 @@ impl Kind {
             Kind::Restart { .. } => "rolling restart started",
             Kind::ClockJump { .. } => "clock jumped",
             Kind::ClockDrift { ppm } => &format!("clock drifting by {ppm} ppm"),
-            Kind::Admin { .. } if self.is_dns_missing() => "host name removed from DNS",
+            Kind::DnsMissing => "host name removed from DNS",
             Kind::Admin { command, arguments } => {
                 let words: Vec<&str> =
                     [command].into_iter().chain(arguments).map(|word| &**word).collect();
@@ -86,7 +86,7 @@ impl Kind {
             Kind::Supervise => "automatic restart disabled",
             Kind::Stop => "resumed (SIGCONT)",
             Kind::Freeze => "unfrozen",
-            Kind::Admin { .. } if self.is_dns_missing() => "host name restored in DNS",
+            Kind::DnsMissing => "host name restored in DNS",
             Kind::PowerLoss => "power restored",
             Kind::NewAddress => "new IP address known to its peers",
             Kind::Silence

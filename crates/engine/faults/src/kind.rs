@@ -107,7 +107,9 @@ pub enum Kind {
         /// Parts per million. Positive values run fast.
         ppm: i32,
     },
-    /// Runs a registered operator command. Also represents [`Kind::dns_missing`].
+    /// The names of the target's hosts do not resolve until the fault heals.
+    DnsMissing,
+    /// Runs a registered operator command.
     Admin { command: String, arguments: Vec<String> },
     /// Restarts any daemon that is down and not kept down by another fault.
     Supervise,
@@ -180,18 +182,6 @@ pub enum Backup {
 }
 
 impl Kind {
-    /// The names of the target's hosts do not resolve until the fault heals.
-    ///
-    /// This enum is exhaustive and cannot gain a variant, so the fault is a reserved command.
-    pub fn dns_missing() -> Kind {
-        Kind::Admin { command: "dns-missing".to_owned(), arguments: Vec::new() }
-    }
-
-    /// Whether this is [`Kind::dns_missing`].
-    pub const fn is_dns_missing(&self) -> bool {
-        matches!(self, Kind::Admin { command, .. } if matches!(command.as_bytes(), b"dns-missing"))
-    }
-
     /// Returns the name used in scenario files and output.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -222,7 +212,7 @@ impl Kind {
             Kind::Restart { .. } => "restart",
             Kind::ClockJump { .. } => "clock-jump",
             Kind::ClockDrift { .. } => "clock-drift",
-            Kind::Admin { .. } if self.is_dns_missing() => "dns-missing",
+            Kind::DnsMissing => "dns-missing",
             Kind::Admin { .. } => "admin",
             Kind::Supervise => "supervise",
             Kind::Restore(_) => "restore",
@@ -233,8 +223,8 @@ impl Kind {
     /// Whether the fault applies to hosts rather than processes.
     pub const fn targets_hosts(&self) -> bool {
         match self {
-            Kind::Admin { .. } if self.is_dns_missing() => true,
-            Kind::Freeze
+            Kind::DnsMissing
+            | Kind::Freeze
             | Kind::PowerLoss
             | Kind::Silence
             | Kind::NewAddress
@@ -288,6 +278,7 @@ impl Kind {
             | Kind::Restart { .. }
             | Kind::ClockJump { .. }
             | Kind::ClockDrift { .. }
+            | Kind::DnsMissing
             | Kind::Admin { .. }
             | Kind::Supervise
             | Kind::Typo { .. }
@@ -298,13 +289,13 @@ impl Kind {
     /// Whether the fault is a one-shot action with nothing to revert.
     pub const fn is_one_shot(&self) -> bool {
         match self {
-            Kind::Admin { .. } if self.is_dns_missing() => false,
             Kind::Restart { .. }
             | Kind::ClockJump { .. }
             | Kind::Admin { .. }
             | Kind::Restore(_)
             | Kind::Intercept { nth: Some(_), .. } => true,
-            Kind::Kill
+            Kind::DnsMissing
+            | Kind::Kill
             | Kind::Stop
             | Kind::Freeze
             | Kind::PowerLoss
@@ -362,6 +353,7 @@ impl Kind {
             | Kind::Restart { .. }
             | Kind::ClockJump { .. }
             | Kind::ClockDrift { .. }
+            | Kind::DnsMissing
             | Kind::Admin { .. }
             | Kind::Supervise
             | Kind::Typo { .. }

@@ -181,7 +181,7 @@ impl Fault {
     /// Whether this is cluster setup rather than a failure: an operator command at time zero.
     pub fn is_setup(&self) -> bool {
         let at_zero = self.when == When::at(SimDuration::ZERO);
-        at_zero && matches!(self.kind, Kind::Admin { .. }) && !self.kind.is_dns_missing()
+        at_zero && matches!(self.kind, Kind::Admin { .. })
     }
 
     /// Whether this is a background condition for other faults: supervision or a cluster-wide

@@ -114,6 +114,7 @@ impl Kind {
             | Kind::Surge { .. }
             | Kind::ClockJump { .. }
             | Kind::ClockDrift { .. }
+            | Kind::DnsMissing
             | Kind::Admin { .. }
             | Kind::Supervise
             | Kind::Typo { .. }

@@ -101,30 +101,34 @@ impl Record {
         let (named, measure) = (objective.service.as_deref(), objective.measure);
         let mut services =
             self.services.iter().filter(|one| named.is_none_or(|name| name == one.name));
-        let reason = if [Measure::Rpo, Measure::LostAcked, Measure::LostBytes, Measure::HalfThere]
-            .contains(&measure)
-        {
-            services
-                .any(|one| {
-                    one.has_unaudited_writes() && (named.is_some() || !self.audits_store_of(one))
-                })
-                .then_some(
-                    "not measured, because it covers a service whose writes are not read back",
+        let reason =
+            if [Measure::Rpo, Measure::LostAcked, Measure::LostBytes, Measure::PartialWrites]
+                .contains(&measure)
+            {
+                services
+                    .any(|one| {
+                        one.has_unaudited_writes()
+                            && (named.is_some() || !self.audits_store_of(one))
+                    })
+                    .then_some(
+                        "not measured, because it covers a service whose writes are not read back",
+                    )
+            } else if measure == Measure::Staleness {
+                let is_measured = services.any(|one| {
+                    one.name == named.unwrap_or(first) && one.measure.staleness.is_some()
+                });
+                (!is_measured).then_some(
+                    "not measured, because no client of the service read another's writes",
                 )
-        } else if measure == Measure::Staleness {
-            let is_measured = services
-                .any(|one| one.name == named.unwrap_or(first) && one.measure.staleness.is_some());
-            (!is_measured)
-                .then_some("not measured, because no client of the service read another's writes")
-        } else if measure == Measure::StaleReads {
-            (!self.measures_stale_reads())
-                .then_some("not measured, because no leader recorded reads")
-        } else if measure == Measure::ConflictingWrites {
-            (!self.measures_divergence()).then_some("not measured, because no service writes")
-        } else {
-            None
-        };
-        let needs_leader = [Measure::SplitBrain, Measure::DualBelief].contains(&measure);
+            } else if measure == Measure::StaleReads {
+                (!self.measures_stale_reads())
+                    .then_some("not measured, because no leader recorded reads")
+            } else if measure == Measure::ConflictingWrites {
+                (!self.measures_divergence()).then_some("not measured, because no service writes")
+            } else {
+                None
+            };
+        let needs_leader = [Measure::SplitBrain, Measure::DualActive].contains(&measure);
         reason.or((needs_leader && self.split_brain.is_empty())
             .then_some("not measured, because nothing in the scenario has a leader"))
     }

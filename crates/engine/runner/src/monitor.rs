@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use hadr_core::engine::metrics::{LabelValue, Metric};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Placed;
-use hadr_status::Report;
 
 use crate::Session;
 
@@ -105,7 +104,7 @@ impl Session {
     fn scrape(&self, daemon: &Placed) -> Vec<(Metric, Option<Label>, u64)> {
         let samples = self.world.scrape(daemon.process);
         let mut all = vec![(UP, None, u64::from(samples.is_some()))];
-        let metrics = samples.into_iter().flatten().filter(|sample| !Report::is_in(sample));
+        let metrics = samples.into_iter().flatten();
         all.extend(metrics.map(|one| (one.metric, one.label, one.value)));
         // The node exporter outlives a daemon that a full disk has stopped.
         if let Some((used, size)) = self.world.disk_usage(daemon.process) {

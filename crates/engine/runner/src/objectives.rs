@@ -41,7 +41,7 @@ impl Objectives {
     pub fn by(scenario: &Scenario) -> Objectives {
         let service = scenario.loads.first().map_or("", |load| load.service.as_str());
         // Write latency is measured in a run of its own.
-        let of_runs = scenario.objectives.iter().filter(|one| !one.is_write_latency());
+        let of_runs = scenario.objectives.iter().filter(|one| one.measure != Measure::WriteLatency);
         Objectives { objectives: of_runs.cloned().collect(), service: service.to_owned() }
     }
 
@@ -55,7 +55,7 @@ impl Objectives {
     /// Adds the results of [`Self::of_run`] to the record.
     pub(crate) fn apply_to(&self, record: &mut Record) {
         // Objectives at the service level accept a service that is up but has not fully recovered.
-        if self.objectives.iter().any(Objective::is_at_service_level) {
+        if self.objectives.iter().any(|objective| objective.measure == Measure::ServiceRto) {
             let up = record.services.iter().filter(|one| !record.service_level(one).is_down());
             let accepted = Vec::from_iter(up.filter_map(crate::server_state::still_degraded));
             record.gaps.retain(|gap| !accepted.contains(gap));
@@ -97,8 +97,7 @@ impl Objectives {
     ) -> (Vec<Violation>, Vec<Gap>) {
         let (mut violations, mut gaps) = (Vec::new(), Vec::new());
         for objective in objectives {
-            let restated = objective
-                .is_at_service_level()
+            let restated = (objective.measure == Measure::ServiceRto)
                 .then(|| Vec::from_iter(records.iter().map(Record::at_service_level)));
             match evaluate(objective, &self.service, restated.as_deref().unwrap_or(records), scope)
             {
@@ -145,9 +144,9 @@ fn evaluate(
     let unmeasured =
         records.iter().find_map(|record| record.why_unmeasured(objective, default_service));
     let Some(longest) = runs.last() else {
-        let absent = match objective.of_copy() {
-            Some(_) => "no such asynchronous copy had a write to copy",
-            None => "no run produced this measurement",
+        let absent = match measure.is_of_copies() {
+            true => "no such asynchronous copy had a write to copy",
+            false => "no run produced this measurement",
         };
         return Evaluation::Inconclusive(unmeasured.unwrap_or(absent));
     };
@@ -165,7 +164,8 @@ fn evaluate(
             (runs[level.rank(runs.len())], is_quantile_conclusive(&values, level, bound))
         }
     };
-    let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
+    let is_loss =
+        matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::PartialWrites);
     let mut losses = records.iter().flat_map(|record| &record.services);
     let unaudited = |service: &ServiceRecord| {
         applies_to(objective, service)
@@ -174,14 +174,14 @@ fn evaluate(
     let is_cut_short =
         |service: &ServiceRecord| is_lower_bound(objective, default_service, service);
     let is_split = |service: &ServiceRecord| {
-        measure == Measure::Rto
+        matches!(measure, Measure::Rto | Measure::ServiceRto)
             && service.name == objective.service.as_deref().unwrap_or(default_service)
             && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
     };
     let is_too_sparse = |ServiceRecord { name, measure, .. }: &ServiceRecord| {
         let hides_miss =
             |gap: SimDuration| measure.noticeable < gap && bound.high < Some(gap.as_nanos());
-        objective.is_at_service_level()
+        objective.measure == Measure::ServiceRto
             && name == objective.service.as_deref().unwrap_or(default_service)
             && measure.resolution.is_none_or(hides_miss)
     };
@@ -197,7 +197,7 @@ fn evaluate(
             let measured = "a loss of data that existed before the run".to_owned();
             Evaluation::Missed { measured, at: record.ended_at }
         }
-        false if value.is_none() && objective.of_copy().is_some() => {
+        false if value.is_none() && measure.is_of_copies() => {
             let measured = "no limit, because a copy stalled or skipped writes".to_owned();
             Evaluation::Missed { measured, at: record.ended_at }
         }
@@ -235,7 +235,14 @@ fn evaluate(
 }
 
 const fn counts_outages(measure: Measure) -> bool {
-    matches!(measure, Measure::Rto | Measure::RtoFirst | Measure::Unavailable | Measure::Outages)
+    matches!(
+        measure,
+        Measure::Rto
+            | Measure::ServiceRto
+            | Measure::RtoFirst
+            | Measure::Unavailable
+            | Measure::Outages
+    )
 }
 
 /// Pre-existing data has no known age or number of writes.
@@ -325,9 +332,6 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
 /// Returns the objective's measure, with durations in nanoseconds. `None` is unmeasured and
 /// `Some(None)` is censored.
 fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
-    if let Some(limit) = objective.of_copy() {
-        return copy_value(copies_of(record, objective), limit.is_backlog);
-    }
     let named =
         |service: &&ServiceRecord| service.name == objective.service.as_deref().unwrap_or(first);
     let service = record.services.iter().find(named).map(|service| &service.measure);
@@ -347,14 +351,19 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
     let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
     match objective.measure {
         // Data that is unavailable has not fully recovered, whether or not a request needed it.
-        Measure::Rto => match unnoticed.into_iter().fold(service?.rto, Ord::max) {
-            Rto::Lasted(lasted) => span(Some(lasted)),
-            Rto::LongerThan(_) => Some(None),
-        },
+        Measure::Rto | Measure::ServiceRto => {
+            match unnoticed.into_iter().fold(service?.rto, Ord::max) {
+                Rto::Lasted(lasted) => span(Some(lasted)),
+                Rto::LongerThan(_) => Some(None),
+            }
+        }
         Measure::RtoFirst => match (service?.rto_first, service?.worst) {
             (None, None) => Some(Some(0)),
             (first, _) => span(first),
         },
+        Measure::WriteLatency => None,
+        Measure::CopyLag => copy_value(copies_of(record, objective), false),
+        Measure::CopyBacklog => copy_value(copies_of(record, objective), true),
         Measure::AckGap => span(service?.ack_gap),
         Measure::Staleness => span(Some(service?.staleness?)),
         Measure::Unavailable => span(Some(service?.unavailable)),
@@ -364,7 +373,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         }
         Measure::LostAcked => lost(|loss| loss.lost_ops),
         Measure::LostBytes => lost(|loss| loss.lost_bytes),
-        Measure::HalfThere => lost(|loss| loss.halves),
+        Measure::PartialWrites => lost(|loss| loss.halves),
         Measure::Failed => Some(Some(service?.failed)),
         Measure::Unknown => Some(Some(service?.unknown)),
         Measure::Outages => Some(Some(service?.outages.len() as u64)),
@@ -372,8 +381,8 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         Measure::SplitBrain => {
             Some(Some(found().map(|brain| u64::from(brain.grade())).max().unwrap_or(0)))
         }
-        Measure::DualBelief if found().any(|brain| brain.dual_is_open) => Some(None),
-        Measure::DualBelief => {
+        Measure::DualActive if found().any(|brain| brain.dual_is_open) => Some(None),
+        Measure::DualActive => {
             span(Some(found().map(|brain| brain.dual_belief).max().unwrap_or_default()))
         }
         Measure::StaleReads => sum(&mut found().map(|brain| brain.stale_reads)),
@@ -386,9 +395,10 @@ fn copies_of<'a>(
     record: &'a Record,
     objective: &'a Objective,
 ) -> impl Iterator<Item = &'a MirrorLag> {
-    let limit = objective.of_copy();
+    let copy = objective.copy.as_deref();
     record.evidence.mirror_lags.iter().filter(move |lag| {
-        limit.is_some_and(|it| it.copy.is_none_or(|name| name == lag.mirror || name == lag.role()))
+        objective.measure.is_of_copies()
+            && copy.is_none_or(|name| name == lag.mirror || name == lag.role())
     })
 }
 
@@ -409,19 +419,23 @@ fn format_value(measure: Measure, value: Option<u64>) -> String {
     let Some(value) = value else { return "no value (the run ended first)".to_owned() };
     match measure {
         Measure::Rto
+        | Measure::ServiceRto
+        | Measure::WriteLatency
+        | Measure::CopyLag
         | Measure::RtoFirst
         | Measure::AckGap
         | Measure::Staleness
         | Measure::Unavailable
         | Measure::Rpo
-        | Measure::DualBelief => {
+        | Measure::DualActive => {
             // Rounding up keeps a figure that misses its limit visibly above it.
             let whole_ms = value.checked_next_multiple_of(1_000_000).unwrap_or(value);
             format!("{} s", SimDuration::from_nanos(whole_ms))
         }
         Measure::LostAcked
+        | Measure::CopyBacklog
         | Measure::LostBytes
-        | Measure::HalfThere
+        | Measure::PartialWrites
         | Measure::Failed
         | Measure::Unknown
         | Measure::Outages
@@ -439,7 +453,7 @@ mod tests {
 
     fn objective(measure: Measure, statistic: Statistic, high: u64) -> Objective {
         let bound = Bound { low: 0, high: Some(high) };
-        Objective { text: "bound".into(), service: None, measure, statistic, bound }
+        Objective { copy: None, text: "bound".into(), service: None, measure, statistic, bound }
     }
 
     fn with_rto(rto: Rto) -> Record {
@@ -456,7 +470,7 @@ mod tests {
     #[test]
     fn dual_active_time_is_not_summed_over_resources() {
         let mut record = sample::record();
-        let dual = objective(Measure::DualBelief, Statistic::Each, 0);
+        let dual = objective(Measure::DualActive, Statistic::Each, 0);
         let alone = value(&record, &dual, "");
         record.split_brain.extend_from_within(..);
         assert!(Some(Some(0)) < alone && alone == value(&record, &dual, ""));

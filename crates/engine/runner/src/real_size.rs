@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_faults::{Group, InjectionOutcome};
+use hadr_faults::{Group, InjectionOutcome, Kind};
 use hadr_measure::service_level::RealReach;
 use hadr_scenario::model::ProcessSpec;
 
@@ -32,8 +32,8 @@ impl Session {
             let InjectionOutcome::Struck { processes, hosts, .. } = &injection.fate else {
                 continue;
             };
-            // A command's target only selects who receives it.
-            if fault.is_setup() || matches!(fault.kind, hadr_faults::Kind::Admin { .. }) {
+            // A command's target only selects who receives it, and a missing name stops no host.
+            if fault.is_setup() || matches!(fault.kind, Kind::Admin { .. } | Kind::DnsMissing) {
                 continue;
             }
             for datanode in datanodes.clone() {

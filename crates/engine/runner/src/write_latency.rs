@@ -7,7 +7,7 @@ use hadr_core::model::Registry;
 use hadr_faults::Fault;
 use hadr_measure::quantile::Level;
 use hadr_scenario::Scenario;
-use hadr_scenario::model::{Objective, Statistic};
+use hadr_scenario::model::{Measure, Objective, Statistic};
 
 use crate::fault_free::{FaultFreeRun, Latencies, MessageCost};
 use crate::objectives::PROPERTY;
@@ -92,7 +92,9 @@ impl WriteLatencies {
     /// Returns the missed and the inconclusive ones among the objectives on write latency.
     pub fn check(&self, objectives: &[Objective]) -> (Vec<Violation>, Vec<Gap>) {
         let (mut missed, mut gaps) = (Vec::new(), Vec::new());
-        for objective in objectives.iter().filter(|objective| objective.is_write_latency()) {
+        for objective in
+            objectives.iter().filter(|objective| objective.measure == Measure::WriteLatency)
+        {
             let Objective { text, service, statistic, bound, .. } = objective;
             let is_named = |name: &String| service.as_ref().is_none_or(|service| service == name);
             let Some((_, sorted)) = self.writes.iter().find(|(name, _)| is_named(name)) else {

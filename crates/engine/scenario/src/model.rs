@@ -287,6 +287,8 @@ pub struct Objective {
     pub text: String,
     /// `None` means the first workload's service, or the whole run.
     pub service: Option<String>,
+    /// For a measure of copies, the process or role that it covers. `None` means every copy.
+    pub copy: Option<String>,
     pub measure: Measure,
     /// How runs are aggregated.
     pub statistic: Statistic,
@@ -297,8 +299,16 @@ pub struct Objective {
 /// A metric. See the `measure` module for definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Measure {
-    /// Recovery time.
+    /// The time to full recovery.
     Rto,
+    /// The sum of a service's interruptions.
+    ServiceRto,
+    /// The latency of writes without faults, which a run of its own measures.
+    WriteLatency,
+    /// The age of the oldest write that an asynchronous copy lacks.
+    CopyLag,
+    /// The number of writes that an asynchronous copy lacks.
+    CopyBacklog,
     /// Time to the first successful request issued after the onset.
     RtoFirst,
     /// Longest gap between acknowledgements around the onset.
@@ -314,7 +324,7 @@ pub enum Measure {
     /// Acknowledged bytes lost.
     LostBytes,
     /// Partially present writes, such as metadata without data.
-    HalfThere,
+    PartialWrites,
     /// Failed operations.
     Failed,
     /// Operations with an unknown outcome.
@@ -326,11 +336,18 @@ pub enum Measure {
     /// Grade of split brain, 0 to 3.
     SplitBrain,
     /// Time with two processes in the active role.
-    DualBelief,
+    DualActive,
     /// Reads served by a former active process.
     StaleReads,
     /// Conflicting writes acknowledged by two active processes.
     ConflictingWrites,
+}
+
+impl Measure {
+    /// Whether it concerns the asynchronous copies rather than a service.
+    pub const fn is_of_copies(self) -> bool {
+        matches!(self, Measure::CopyLag | Measure::CopyBacklog)
+    }
 }
 
 /// The statistic over runs that a bound applies to.

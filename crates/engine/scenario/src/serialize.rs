@@ -192,7 +192,7 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
             let sign = if *by_ns < 0 { "-" } else { "" };
             vec![("by", format!("\"{sign}{}", &size[1..]))]
         }
-        Kind::Admin { .. } if kind.is_dns_missing() => Vec::new(),
+        Kind::DnsMissing => Vec::new(),
         Kind::Admin { command, arguments } => {
             let arguments: Vec<String> = arguments.iter().map(|word| text(word)).collect();
             vec![

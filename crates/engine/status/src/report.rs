@@ -1,15 +1,11 @@
 //! What a process says about its own state.
 //!
-//! A report travels in a scrape, as the label of a reserved metric. A scrape is the engine's only
-//! read-only access to a process, and every layer around a process already forwards it.
+//! A report is added to a scrape, which is the engine's only read-only access to a process.
 
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::metrics::{LabelValue, Metric, Sample, Scrape};
-use serde::{Deserialize, Serialize};
+use hadr_core::engine::metrics::Scrape;
 
-const REPORT: Metric = Metric::gauge("", "hadr_status_report", "Internal to the simulator");
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Report {
     /// The server has loaded its data. Its cluster has this many shards.
@@ -70,24 +66,13 @@ pub enum Report {
 }
 
 impl Report {
-    pub fn export(&self, scrape: &mut Scrape) {
-        let text = serde_json::to_string(self).expect("a report has no maps");
-        scrape.add_labelled(REPORT, ("report", LabelValue::Text(text)), 1);
-    }
-
-    /// Whether a sample is a report rather than a metric of the real daemon.
-    pub fn is_in(sample: &Sample) -> bool {
-        sample.metric == REPORT
-    }
-
-    pub fn read(sample: &Sample) -> Option<Report> {
-        let Some((_, LabelValue::Text(text))) = &sample.label else { return None };
-        Report::is_in(sample).then(|| serde_json::from_str(text).ok())?
+    pub fn export(self, scrape: &mut Scrape) {
+        scrape.add_report(self);
     }
 }
 
 /// What a service needs from a shard.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Access {
     /// The answer of one server.
@@ -99,7 +84,7 @@ pub enum Access {
 }
 
 /// A copy provides `access` while its server reaches `needed` of `peers`, which may include itself.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     pub(crate) access: Access,
     /// `false` if the copy would first have to take over.
@@ -131,7 +116,7 @@ impl Condition {
 }
 
 /// Shard numbers, as the non-empty words of a bitmap: a Kafka cluster has up to 200,000.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ShardSet(pub(crate) Vec<(usize, u64)>);
 
 impl ShardSet {

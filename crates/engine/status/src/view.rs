@@ -2,7 +2,6 @@
 
 use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::status_scrape::scrape_status;
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, Role};
@@ -57,6 +56,6 @@ pub trait View {
 
     /// Empty unless the process is running.
     fn reports(&self, process: ProcessId) -> Vec<Report> {
-        scrape_status(self.world(), process).iter().flatten().filter_map(Report::read).collect()
+        self.world().reports(process)
     }
 }

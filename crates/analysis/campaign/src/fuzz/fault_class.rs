@@ -54,6 +54,7 @@ pub(super) fn classify(
             Kind::Restore(_) => special("restored disk on"),
             Kind::ClockJump { .. } | Kind::ClockDrift { .. } => special("wrong clock on"),
             Kind::Surge { .. } => (Severity::Special, ["load surge".to_string()].into()),
+            Kind::DnsMissing => special("missing DNS name of"),
             Kind::Admin { command, .. } => {
                 (Severity::Special, [format!("command {command}")].into())
             }

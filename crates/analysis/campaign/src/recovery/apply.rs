@@ -214,7 +214,11 @@ impl RecoveryModel {
         let objectives = Objectives::by(scenario);
         self.extend(&mut record, &objectives);
         let mut results = vec![objectives.of_sample(std::slice::from_ref(&record))];
-        if scenario.objectives.iter().any(|objective| objective.is_write_latency()) {
+        if scenario
+            .objectives
+            .iter()
+            .any(|objective| objective.measure == hadr_scenario::model::Measure::WriteLatency)
+        {
             let measured =
                 WriteLatencies::measure(scenario, Arc::new(registry.clone()), record.seed);
             results.push(measured.check(&scenario.objectives));

@@ -62,7 +62,7 @@ pub(crate) fn tablet_locations(now: &Situation<'_>) -> Option<Consequence> {
 
 fn has_nameless(now: &Situation<'_>, roles: &[&str]) -> bool {
     let mut all = roles.iter().flat_map(|role| now.population.of_role(role));
-    all.any(|server| now.faults_on(server).any(Kind::is_dns_missing))
+    all.any(|server| now.faults_on(server).any(|kind| *kind == Kind::DnsMissing))
 }
 
 fn is_limited(lifetime: &SimDuration) -> bool {

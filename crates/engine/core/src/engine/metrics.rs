@@ -2,6 +2,7 @@
 //!
 //! A scrape is not an event and cannot change a process, so it never affects a run.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -67,17 +68,29 @@ pub enum LabelValue {
     Resource(u32),
 }
 
-/// Collects the samples of one process.
-#[derive(Clone, Debug)]
+/// Collects the samples and reports of one process.
+#[derive(Debug)]
 pub struct Scrape {
     meters: Arc<Meters>,
     waiting: Vec<usize>,
     samples: Vec<Sample>,
-    /// Whether the reader keeps only the status reports among the samples.
-    pub(crate) is_status_only: bool,
+    /// What the process says about its state. The engine does not know the type of a report.
+    reports: Vec<Box<dyn Any>>,
+    is_status_only: bool,
 }
 
 impl Scrape {
+    /// Whether the reader wants only the reports. A process checks this before a costly metric,
+    /// because availability probes read the reports many times a run.
+    pub const fn is_status_only(&self) -> bool {
+        self.is_status_only
+    }
+
+    /// Adds a report of the process's state, for [`World::reports`].
+    pub fn add_report(&mut self, report: impl Any) {
+        self.reports.push(Box::new(report));
+    }
+
     /// The time on the process's host.
     pub fn now(&self) -> LocalTime {
         self.meters.now
@@ -124,14 +137,16 @@ impl World {
 
     /// The metrics of a process. `None` if it is dead or paused, or its host is unplugged.
     pub fn scrape(&self, process: ProcessId) -> Option<Vec<Sample>> {
-        self.collect_samples(process, false)
+        Some(self.collect(process, false)?.samples)
     }
 
-    pub(crate) fn collect_samples(
-        &self,
-        process: ProcessId,
-        is_status_only: bool,
-    ) -> Option<Vec<Sample>> {
+    /// The reports of type `R` that a process makes. Empty where [`Self::scrape`] is `None`.
+    pub fn reports<R: Any>(&self, process: ProcessId) -> Vec<R> {
+        let reports = self.collect(process, true).into_iter().flat_map(|scrape| scrape.reports);
+        reports.filter_map(|report| report.downcast().ok()).map(|report| *report).collect()
+    }
+
+    fn collect(&self, process: ProcessId, is_status_only: bool) -> Option<Scrape> {
         let state = &self.core.processes[process.index()];
         let host = state.host.index();
         if !self.is_alive(process)
@@ -145,9 +160,14 @@ impl World {
         let mut meters = kept.cloned().unwrap_or(Meters::new(now));
         meters.now = now;
         let waiting = state.resources.iter().map(ResourceState::waiting).collect();
-        let mut scrape =
-            Scrape { meters: Arc::new(meters), waiting, samples: Vec::new(), is_status_only };
+        let mut scrape = Scrape {
+            meters: Arc::new(meters),
+            waiting,
+            samples: Vec::new(),
+            reports: Vec::new(),
+            is_status_only,
+        };
         self.processes[process.index()].as_ref()?.export_metrics(&mut scrape);
-        Some(scrape.samples)
+        Some(scrape)
     }
 }

@@ -30,7 +30,6 @@ pub mod queue;
 pub mod random;
 mod resource;
 pub mod sparse;
-pub mod status_scrape;
 pub mod storage;
 mod termination;
 pub mod time;

@@ -10,7 +10,6 @@ use hadr_faults::Kind;
 use hadr_measure::evidence::MirrorLag;
 use hadr_oracle::service::acked_writes;
 use hadr_oracle::{Gap, Property, Violation, to_milliseconds};
-use hadr_scenario::model::Objective;
 
 use super::ledger::{Cause, Ledger};
 use super::process_of;
@@ -72,10 +71,11 @@ impl Session {
 
     fn has_objective(&self, copy: &Ledger) -> bool {
         let bounds = self.scenario.objectives.iter().chain(&self.scenario.expect.measures);
-        bounds.filter_map(Objective::of_copy).any(|limit| {
+        bounds.filter(|bound| bound.measure.is_of_copies()).any(|limit| {
             let placed = self.population.of_process(copy.spec.process);
             limit
                 .copy
+                .as_deref()
                 .is_none_or(|name| placed.is_some_and(|it| it.name == name || it.role == name))
         })
     }

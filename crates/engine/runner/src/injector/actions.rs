@@ -41,7 +41,7 @@ const fn hold_of(kind: &Kind) -> Option<Hold> {
         Kind::PowerLoss => Hold::PoweredOff,
         Kind::Silence => Hold::Isolated,
         Kind::NewAddress => Hold::AddressChanged,
-        Kind::Admin { .. } if kind.is_dns_missing() => Hold::NameMissing,
+        Kind::DnsMissing => Hold::NameMissing,
         Kind::DiskStall => Hold::DiskStalled,
         Kind::DiskFull => Hold::DiskFull,
         Kind::DiskLie => Hold::DiskSkippingSync,
@@ -196,7 +196,7 @@ impl FaultInjector {
             Kind::ClockJump { by_ns } => {
                 hosts.iter().for_each(|host| world.jump_clock(*host, by_ns));
             }
-            Kind::Admin { .. } if kind.is_dns_missing() => {
+            Kind::DnsMissing => {
                 hosts.iter().for_each(|host| world.set_name_missing(*host, true));
             }
             Kind::Admin { command, arguments } => {

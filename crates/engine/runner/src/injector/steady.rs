@@ -19,6 +19,7 @@ const fn has_constant_effect(kind: &Kind) -> bool {
             | Kind::Partition(_)
             | Kind::Surge { .. }
             | Kind::DiskWipe { .. }
+            | Kind::DnsMissing
             | Kind::Admin { .. }
             | Kind::Supervise
     )

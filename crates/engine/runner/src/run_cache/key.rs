@@ -54,7 +54,7 @@ pub(super) fn simulated_part(scenario: &Scenario) -> Scenario {
     // A run waits for the copies that an objective or an expectation limits.
     simulated.expect.measures.clone_from(&scenario.expect.measures);
     for bounds in [&mut simulated.objectives, &mut simulated.expect.measures] {
-        bounds.retain(|bound| bound.of_copy().is_some());
+        bounds.retain(|bound| bound.measure.is_of_copies());
     }
     simulated.clear_computed_inputs();
     simulated

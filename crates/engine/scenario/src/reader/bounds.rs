@@ -18,20 +18,19 @@ pub const MEASURES: &[(&str, Measure, bool)] = &[
     ("rpo", Measure::Rpo, true),
     ("lost_acked", Measure::LostAcked, false),
     ("lost_bytes", Measure::LostBytes, false),
-    ("half_there", Measure::HalfThere, false),
+    ("half_there", Measure::PartialWrites, false),
     ("failed", Measure::Failed, false),
     ("unknown", Measure::Unknown, false),
     ("outages", Measure::Outages, false),
     ("failovers", Measure::Failovers, false),
     ("split_brain", Measure::SplitBrain, false),
-    ("dual_belief", Measure::DualBelief, true),
+    ("dual_belief", Measure::DualActive, true),
     ("stale_reads", Measure::StaleReads, false),
     ("conflicting_writes", Measure::ConflictingWrites, false),
-    // `Measure` cannot gain a variant; see `Objective::is_at_service_level`.
-    (SERVICE_RTO, Measure::Rto, true),
-    // Likewise; see `Objective::of_copy`. These two variants do not depend on a service.
-    (COPY_LAG, Measure::DualBelief, true),
-    (COPY_BACKLOG, Measure::Failovers, false),
+    ("service_rto", Measure::ServiceRto, true),
+    ("copy_lag", Measure::CopyLag, true),
+    ("copy_backlog", Measure::CopyBacklog, false),
+    ("write_latency", Measure::WriteLatency, true),
 ];
 
 /// Reads `rto_p99 < 60s`.
@@ -48,52 +47,7 @@ pub(crate) fn read_objective(
         .hint("for example, \"rto_p99 < 60s\" or \"lost_acked = 0\"")
     })?;
     let (name, bound) = (text[..at].trim(), (place, text[at..].trim()));
-    // `Measure` cannot gain a variant, so write latency is stored as another duration.
-    let stored = name.replacen(WRITE_LATENCY, "ack_gap", 1);
-    let mut objective = read_measure((place, &stored), bound, vocabulary)?;
-    objective.text = objective.text.replacen(&stored, name, 1);
-    Ok(objective)
-}
-
-const WRITE_LATENCY: &str = "write_latency";
-const SERVICE_RTO: &str = "service_rto";
-const COPY_LAG: &str = "copy_lag";
-const COPY_BACKLOG: &str = "copy_backlog";
-
-/// What an objective limits of the asynchronous copies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct CopyLimit<'a> {
-    /// A process or a role. `None` means every copy.
-    pub copy: Option<&'a str>,
-    /// Whether it limits the number of waiting writes, rather than their span.
-    pub is_backlog: bool,
-}
-
-impl CopyLimit<'_> {
-    /// `name` is a measure with its prefix and statistic.
-    fn of(name: &str) -> Option<CopyLimit<'_>> {
-        let (copy, measure) = name.rsplit_once('.').map_or((None, name), |it| (Some(it.0), it.1));
-        let is_backlog = measure.starts_with(COPY_BACKLOG);
-        (is_backlog || measure.starts_with(COPY_LAG)).then_some(CopyLimit { copy, is_backlog })
-    }
-}
-
-impl Objective {
-    /// What this limits of the asynchronous copies, if anything. If so, `measure` does not apply.
-    pub fn of_copy(&self) -> Option<CopyLimit<'_>> {
-        CopyLimit::of(self.text.split([' ', '<', '>', '=']).next()?)
-    }
-
-    /// Whether this limits the sum of a service's interruptions, rather than its full recovery.
-    pub fn is_at_service_level(&self) -> bool {
-        self.text.contains(SERVICE_RTO)
-    }
-
-    /// Whether this limits the latency of writes without faults. If so, `measure` does not apply.
-    pub fn is_write_latency(&self) -> bool {
-        self.text.contains(WRITE_LATENCY)
-    }
+    read_measure((place, name), bound, vocabulary)
 }
 
 /// Reads a measure's name and its bound.
@@ -102,16 +56,8 @@ pub(crate) fn read_measure(
     (bound_place, bound): (SourcePos, &str),
     vocabulary: &Vocabulary,
 ) -> Result<Objective, SpannedError> {
-    let (service, measure_name) = match name.rsplit_once('.') {
-        // The prefix names a copy, which only a run can find.
-        Some((_, measure_name)) if CopyLimit::of(name).is_some() => (None, measure_name),
-        Some((service, measure_name)) if vocabulary.service(service).is_some() => {
-            (Some(service), measure_name)
-        }
-        Some((service, _)) => {
-            let known = vocabulary.services.iter().map(|service| service.name);
-            return Err(SpannedError::unknown(place, "service", service, known));
-        }
+    let (prefix, measure_name) = match name.rsplit_once('.') {
+        Some((prefix, measure_name)) => (Some(prefix), measure_name),
         None => (None, name),
     };
     let row = |measure_name: &str| {
@@ -136,8 +82,17 @@ pub(crate) fn read_measure(
         false => format!("{name} = {bound}"),
     };
     let bound = read_bound(bound_place, bound, row.2)?;
-    let service = service.map(str::to_string);
-    Ok(Objective { text, service, measure: row.1, statistic, bound })
+    let measure = row.1;
+    let (service, copy) = match prefix {
+        // Only a run can find the copies, so their names are not checked here.
+        Some(copy) if measure.is_of_copies() => (None, Some(copy.to_string())),
+        Some(service) if vocabulary.service(service).is_none() => {
+            let known = vocabulary.services.iter().map(|service| service.name);
+            return Err(SpannedError::unknown(place, "service", service, known));
+        }
+        service => (service.map(str::to_string), None),
+    };
+    Ok(Objective { text, service, copy, measure, statistic, bound })
 }
 
 fn unknown_measure(place: SourcePos, name: &str) -> SpannedError {
@@ -226,13 +181,10 @@ mod tests {
     #[test]
     fn prefix_of_a_copy_measure_names_the_copy() {
         let objective = read("distcp1.copy_backlog_p95 <= 10").unwrap();
-        assert_eq!(
-            objective.of_copy(),
-            Some(CopyLimit { copy: Some("distcp1"), is_backlog: true })
-        );
+        assert_eq!(objective.measure, Measure::CopyBacklog);
+        assert_eq!((objective.service, objective.copy.as_deref()), (None, Some("distcp1")));
         let objective = read("copy_lag < 1.5m").unwrap();
-        assert_eq!(objective.of_copy(), Some(CopyLimit { copy: None, is_backlog: false }));
-        assert_eq!(read("dual_active < 1s").unwrap().of_copy(), None);
+        assert_eq!((objective.measure, objective.copy), (Measure::CopyLag, None));
     }
 
     #[test]

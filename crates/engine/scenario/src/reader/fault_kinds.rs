@@ -102,7 +102,7 @@ impl PlanReader<'_> {
             "power-loss" => Kind::PowerLoss,
             "silence" => Kind::Silence,
             "new-address" => Kind::NewAddress,
-            "dns-missing" => Kind::dns_missing(),
+            "dns-missing" => Kind::DnsMissing,
             "cut" => Kind::Cut(self.reach(fields)?),
             "flap" => {
                 let (down, up) =

@@ -67,9 +67,7 @@ impl PlanReader<'_> {
         let of = match fields.node("target") {
             Some(node) if node.text() == Some("actor") => actor(node, fields)?,
             Some(node) => self.group(node)?,
-            None if matches!(kind, Kind::Admin { .. }) && !kind.is_dns_missing() => {
-                Group::Everything
-            }
+            None if matches!(kind, Kind::Admin { .. }) => Group::Everything,
             None => {
                 return Err(SpannedError::at(
                     fields.0.place,

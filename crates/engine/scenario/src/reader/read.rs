@@ -24,13 +24,12 @@ use crate::definition::format::ROOT;
 use crate::definition::shape::Shape;
 use crate::disk_space::read_disk_space;
 use crate::model::{
-    Arrival, Disaster, Expect, ExpectedVerdict, Finding, Load, Objective, ProcessSpec, RunTiming,
-    Scenario, Topology,
+    Arrival, Disaster, Expect, ExpectedVerdict, Finding, Load, Measure, Objective, ProcessSpec,
+    RunTiming, Scenario, Topology,
 };
 use crate::redact::Redactor;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError, shortened};
 use crate::syntax::source::FileReader;
-use crate::syntax::spelling::Spelling;
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
 
@@ -349,11 +348,12 @@ fn read_expect(
     for (name, entry) in fields.node("measures").and_then(Node::table).into_iter().flatten() {
         let text = entry.node.scalar().unwrap_or_default();
         let bound = (entry.node.place, text.trim());
-        measures.push(read_measure(
-            (entry.place, &Spelling::Standard.measure(name)),
-            bound,
-            vocabulary,
-        )?);
+        let expected = read_measure((entry.place, name), bound, vocabulary)?;
+        if expected.measure == Measure::WriteLatency {
+            let message = "write latency is measured in a run of its own";
+            return Err(SpannedError::at(entry.place, message).hint("move it to `objectives`"));
+        }
+        measures.push(expected);
     }
     let mut phases = BTreeMap::new();
     for (name, entry) in fields.node("phases").and_then(Node::table).into_iter().flatten() {

@@ -2,7 +2,6 @@
 
 use hadr_core::engine::meters::{MeterKey, Meters};
 use hadr_core::engine::metrics::{Metric, Scrape};
-use hadr_core::engine::status_scrape::is_status_only;
 use hadr_status::Report;
 
 use super::NameNode;
@@ -72,10 +71,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let unreported = self.blocks.iter().flat_map(|blocks| blocks.unreported_datanodes());
         low_on_space
             .or(self.safe_mode.report(unreported))
-            .iter()
+            .into_iter()
             .for_each(|report| report.export(scrape));
         // The block metrics walk every block that lacks a replica, which is too slow for a probe.
-        if !is_status_only(scrape) {
+        if !scrape.is_status_only() {
             self.scrape_namesystem(scrape);
             self.scrape_activity(scrape);
             if let Some(blocks) = &self.blocks {
