@@ -54,7 +54,8 @@ pub(crate) fn read_first_meaning(
     sets: &[String],
     vocabulary: &Vocabulary,
 ) -> Option<Scenario> {
-    let request = Request { path, sets: &design_overrides(sets), reader: &Disk, vocabulary };
+    let sets = hadr_scenario::Override::all_written(&design_overrides(sets));
+    let request = Request { path, sets: &sets, reader: &Disk, vocabulary };
     match request.load_first_meaning()?.loaded.document {
         Document::Scenario(design) => Some(*design),
         Document::Disaster(_) => None,

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::{Args, Command, CommandFactory, ValueEnum};
 use hadr_core::model::Registry;
+use hadr_migrate::aliases::ALIASES;
 use hadr_report::check::text::label;
 use hadr_report::command_line::program;
 use hadr_report::format::columns;
 use hadr_report::pretty;
 use hadr_runner::properties;
-use hadr_scenario::aliases::{ALIASES, standard_name};
 use hadr_scenario::assumptions::cities::round_trips;
 use hadr_scenario::assumptions::hazards::HAZARDS;
 use hadr_scenario::assumptions::price_list::CLOUD_PRICES;
@@ -169,7 +169,7 @@ impl Table {
         Table { columns: columns.to_vec(), rows: rows.collect() }
     }
 
-    /// Lists entries under their standard names, and appends a row for each older name.
+    /// Appends a row for each older name.
     fn with_aliases(mut self, topic: &str) -> Table {
         let column = |name: &str| self.columns.iter().position(|column| *column == name);
         let (Some(name), Some(description)) = (column("name"), column("description")) else {
@@ -177,7 +177,6 @@ impl Table {
         };
         let mut older = Vec::new();
         for row in &mut self.rows {
-            row[name] = standard_name(topic, &row[name]).to_string();
             for alias in ALIASES.iter().filter(|alias| alias.topic == topic) {
                 if alias.new == row[name] {
                     let mut row = row.clone();

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use hadr_check::oversized_quorums;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::{Document, FIRST_MEANING_NOTE, Reading, Request, Scenario, Vocabulary};
+use hadr_scenario::{
+    Document, FIRST_MEANING_NOTE, Override, Reading, Request, Scenario, Vocabulary,
+};
 
 use super::common::print_stderr;
 use super::run_args::RunSpecArgs;
@@ -100,12 +102,15 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
         // Fault overrides go to a disaster if there is one, and no other override does.
         let (of_design, mut of_disaster) = (design_overrides(sets), sets.to_vec());
         of_disaster.retain(|set| is_disaster_override(set));
+        let first = Override::all_written(if files.len() == 1 { sets } else { &of_design });
+        let of_disaster = Override::all_written(&of_disaster);
         let load = |sets| {
             let request = Request { path, sets, reader: &Disk, vocabulary };
             Some((request, request.load().ok()?))
         };
-        let first = if files.len() == 1 { *sets } else { &of_design[..] };
-        let Some((request, reading)) = load(first).or_else(|| load(&of_disaster)) else { continue };
+        let Some((request, reading)) = load(&first).or_else(|| load(&of_disaster)) else {
+            continue;
+        };
         check_removals(request, &reading, registry)
             .or_else(|failure| report_to_ci(command, path, failure))?;
         if let Document::Scenario(design) = &reading.loaded.document {

@@ -9,7 +9,6 @@ use hadr_campaign::sweep::{Axis, between};
 use hadr_core::model::Registry;
 use hadr_report::compare::page::Screened;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::{ConfigLayer, Disaster, Settings};
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
@@ -60,9 +59,7 @@ pub(super) fn parameters(
         if scopes.is_empty() || families.values().any(is_here) {
             scopes.push(format!("config.{}", last.unwrap_or(section).name));
         }
-        for path in
-            scopes.iter().map(|scope| format!("{scope}.{}", standard_name("keys", key.name())))
-        {
+        for path in scopes.iter().map(|scope| format!("{scope}.{}", key.name())) {
             if parameters.iter().all(|other| other.path != path) {
                 let valid = values.iter().filter(|value| is_valid(format!("{path}={value}")));
                 parameters.extend(at_levels(path.clone(), &valid.collect::<Vec<_>>()));

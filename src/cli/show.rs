@@ -48,7 +48,8 @@ const ASSUMPTIONS: [(&str, &str); 4] = [
 pub(super) fn run(args: &ShowArgs, registry: &Registry) -> Outcome {
     let (path, sets) = (args.name.as_str(), &args.set.sets[..]);
     let vocabulary = &Vocabulary::of(registry);
-    let request = Request { path, sets, reader: &Disk, vocabulary };
+    let overrides = hadr_scenario::Override::all_written(sets);
+    let request = Request { path, sets: &overrides, reader: &Disk, vocabulary };
     let unchanged = |text: &str| match sets.is_empty() {
         true => Ok(text.to_string()),
         false => Err(Failure::BadInput("--set needs a scenario file and --resolved".to_string())),

@@ -45,7 +45,7 @@ fn data_loss_matches_asynchronous_window() {
             format!("fault.2.at={cut}100ms"),
             format!("config.mysql.rpl_semi_sync_master_enabled={semi_sync}"),
             // A stuck session could not run the audit.
-            "config.hive.profile=hive-4.0-mended".to_string(),
+            "config.hive.profile=hive-4.0-patched".to_string(),
         ];
         let sets: Vec<&str> = sets.iter().map(String::as_str).collect();
         let case = Case::load("metastore/asynchronous-failover", &sets).expect("a case");

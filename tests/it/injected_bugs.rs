@@ -109,7 +109,7 @@ fn detects_hdfs_13977_oversized_batch() {
 /// HDFS-17861, which is present in the released 3.4.1.
 #[test]
 fn detects_hdfs_17861_unlogged_block_removal() {
-    let patched = "config.hdfs.profile='hadoop-3.4-mended'";
+    let patched = "config.hdfs.profile='hadoop-3.4-patched'";
     let case = Case::load("data/writer-dies-behind-a-committed-block", &[patched]).expect("a case");
     let found = violated(&case, "HDFS-17861", 1);
     assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["role/standby-outlives"])]);

@@ -12,7 +12,7 @@ fn oversized_input_is_refused_with_its_limit() {
         "sizes.namespace-blocks=10000000001",
         "sizes.namespace-blocks=10000000000 --set config.hdfs.dfs.blocksize=1g",
         "override.nn1.hadr.namenode.image-inode-bytes=9000000000000000000",
-        "config.hdfs.hadr.datanode.stands-for=4000000000",
+        "config.hdfs.hadr.datanode.nodes-per-process=4000000000",
         "workload.0.rate=1000000000/s",
         "run.warm_up=3650d",
         "workload.0.clients=300 --set workload.0.threads=4096",

@@ -67,7 +67,8 @@ fn lost_connection_matches_real_metastore() {
 #[test]
 fn patched_metastore_has_no_stuck_sessions() {
     assert!(
-        !simulated(&["config.hive.profile=hive-4.0-mended"]).contains(&ClientOutcome::OnlyFailures)
+        !simulated(&["config.hive.profile=hive-4.0-patched"])
+            .contains(&ClientOutcome::OnlyFailures)
     );
 }
 

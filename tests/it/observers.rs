@@ -78,7 +78,7 @@ fn auto_msync_reads_latest_state() {
 /// three seconds.
 #[test]
 fn unpatched_msync_during_promotion_is_stale() {
-    let found = ["hadoop-3.4", "hadoop-3.4-mended"].map(|profile| {
+    let found = ["hadoop-3.4", "hadoop-3.4-patched"].map(|profile| {
         let sets = [
             &format!("config.hdfs.profile={profile}"),
             "config.hdfs.\"dfs.ha.tail-edits.period\"=1m",

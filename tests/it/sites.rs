@@ -23,7 +23,7 @@ fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
     let vocabulary = Vocabulary::of(&registry);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
     let path = format!("{folder}/cases/{case}.toml");
-    let automatic = ["config.sites.hadr.site-failover.people=false"];
+    let automatic = ["config.sites.hadr.site-failover.manual=false"];
     let sets: Vec<String> = sets.iter().chain(&automatic).map(|set| (*set).to_string()).collect();
     match load(&path, &sets, &Disk, &vocabulary) {
         Ok(Loaded { document: Document::Scenario(scenario), .. }) => {

@@ -8,7 +8,7 @@ use crate::test_support::Case;
 
 /// Whether any seed shows the bug, with the released profile and with the patched one.
 fn reproduces(name: &str, sets: &[&str], seeds: u64, shows: fn(&Record) -> bool) -> [bool; 2] {
-    ["hadoop-3.4", "hadoop-3.4-mended"].map(|profile| {
+    ["hadoop-3.4", "hadoop-3.4-patched"].map(|profile| {
         let profile = format!("config.hdfs.profile={profile}");
         let case = Case::load(name, &[&[&profile, "run.horizon=3m"], sets].concat());
         let case = case.expect("it is committed");

@@ -20,7 +20,6 @@ use hadr_core::model::Registry;
 use hadr_faults::draw::Rare;
 use hadr_report::command_line::{CommandLine, replay_command};
 use hadr_report::hypothetical::Hypothetical;
-use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
 use hadr_systems::notes::Notes;
@@ -195,7 +194,7 @@ enum Sweep {
 
 /// Returns the name of a fault kind in `--also`. [`Rare::name`] is accepted as an alias.
 fn rare_kind_name(kind: Rare) -> &'static str {
-    standard_name("faults", kind.name())
+    hadr_faults::Kind::name_of(kind.name())
 }
 
 fn rare_kinds() -> impl TypedValueParser<Value = Rare> {

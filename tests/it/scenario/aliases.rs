@@ -2,7 +2,7 @@
 
 use hadr_core::model::Registry;
 use hadr_import as import;
-use hadr_scenario::aliases::ALIASES;
+use hadr_migrate::aliases::ALIASES;
 use hadr_scenario::assumptions::prices::{PRICES, Prices};
 use hadr_scenario::definition::format::KINDS;
 use hadr_scenario::definition::schema::schema;

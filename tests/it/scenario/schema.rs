@@ -16,7 +16,7 @@ fn schema_lists_fields_keys_and_names() {
     let fault = &root["properties"]["fault"]["items"];
     assert_eq!(fault["required"], serde_json::json!(["kind"]));
     assert_eq!(
-        fault["properties"]["on"]["properties"]["mark"]["enum"][0],
+        fault["properties"]["on"]["properties"]["tracepoint"]["enum"][0],
         "qjm/accept-recovery:sent"
     );
     assert_eq!(root["additionalProperties"], false);

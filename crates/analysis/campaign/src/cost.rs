@@ -138,7 +138,7 @@ pub(crate) fn has_automatic_failover(design: &Scenario) -> bool {
     design.topology.processes.iter().any(|process| match process.role.as_str() {
         "site-failover" => {
             let config = design.settings.config_of(process);
-            let manual = config.written("hadr.site-failover.people").unwrap_or_default();
+            let manual = config.written("hadr.site-failover.manual").unwrap_or_default();
             ["false", "no", "off", "0"].contains(&&*manual.trim().to_lowercase())
         }
         role => role == "gslb",

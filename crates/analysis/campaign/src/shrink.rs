@@ -185,7 +185,7 @@ mod tests {
         assert_eq!(shrunk[0], shrunk[1]);
         let Case { sets, plan } = &shrunk[0].case;
         assert_eq!(sets, &["journals=3"]);
-        let describe = |fault: &Fault| (fault.kind.name(), fault.when.after.as_millis());
+        let describe = |fault: &Fault| (fault.kind.id(), fault.when.after.as_millis());
         assert_eq!(plan.iter().map(describe).collect::<Vec<_>>(), [("stop", 0), ("kill", 4_000)]);
         assert_eq!(plan[0].until, End::After(SimDuration::from_millis(2_000)));
     }

@@ -2,7 +2,7 @@
 //!
 //! Lists and ranges correspond to hyperfine's `--parameter-list` and `--parameter-scan`.
 
-use hadr_scenario::aliases::ALIASES;
+use hadr_scenario::syntax::source::steps;
 
 /// Guards against accidentally huge sweeps.
 const POINTS_MAX: usize = 400;
@@ -45,14 +45,7 @@ impl Axis {
 
     /// Whether this axis varies the value at `path`, under its standard name or an alias.
     pub fn varies(&self, path: &str) -> bool {
-        let standard = |path: &str| {
-            let renamed = ALIASES.iter().find_map(|alias| {
-                let parent = path.strip_suffix(alias.old)?.strip_suffix('.')?;
-                Some(format!("{parent}.{}", alias.new))
-            });
-            renamed.unwrap_or_else(|| path.to_string())
-        };
-        standard(&self.path) == standard(path)
+        steps(&self.path) == steps(path)
     }
 
     /// The path without any `config.SECTION.` prefix.

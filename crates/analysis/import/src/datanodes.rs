@@ -16,8 +16,9 @@ pub(crate) const DATANODES_MAX: usize = 5_000;
 pub(crate) const TOPOLOGY_SCRIPT: &str = "net.topology.script.file.name";
 
 pub(crate) fn too_many(place: SourcePos) -> SpannedError {
-    SpannedError::at(place, format!("more than {DATANODES_MAX} hosts"))
-        .hint("list some hosts of each rack, and set hadr.datanode.stands-for in the scenario")
+    SpannedError::at(place, format!("more than {DATANODES_MAX} hosts")).hint(
+        "list some hosts of each rack, and set hadr.datanode.nodes-per-process in the scenario",
+    )
 }
 
 /// Adds a DataNode on each distinct host.

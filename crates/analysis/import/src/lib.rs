@@ -89,7 +89,6 @@ pub use files::Files;
 pub use fingerprint::fingerprint;
 pub use flags::HOSTS;
 pub use flags::INVENTORY;
-use hadr_scenario::aliases::internal_name;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
@@ -167,14 +166,8 @@ fn run(
     if let Some(profile) = &inputs.profile {
         let known: Vec<&str> =
             vocabulary.profiles_of("hadoop").iter().map(|known| known.0).collect();
-        if !known.contains(&internal_name("profiles", profile)) {
-            let error = SpannedError::unknown_in(
-                "profiles",
-                SourcePos::default(),
-                "profile",
-                profile,
-                known,
-            );
+        if !known.contains(&profile.as_str()) {
+            let error = SpannedError::unknown(SourcePos::default(), "profile", profile, known);
             let SpannedError { claim: message, hint, .. } = error;
             return Err(Diagnostic { hint, ..Diagnostic::of_file("--profile", message) });
         }

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use hadr_core::engine::config::{Key, Unit, parse_duration};
-use hadr_scenario::aliases::standard_name;
 use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_scenario::vocabulary::{Section, Vocabulary};
 
@@ -228,7 +227,7 @@ impl ScenarioWriter<'_> {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);
-        if let Some(profile) = profile.map(|profile| standard_name("profiles", profile)) {
+        if let Some(profile) = profile.map(|profile| profile) {
             let _ = writeln!(out, "profile = {} # provides the defaults", quoted(profile));
         }
         self.values(out, &keys.found);
@@ -240,7 +239,7 @@ impl ScenarioWriter<'_> {
 
     fn values(&self, out: &mut String, values: &Values) {
         for (name, (value, place)) in values {
-            let name = standard_name("keys", name);
+            let name = name;
             let at = place.map_or_else(|| "assumed".to_string(), |at| one_line(&(self.at)(at)));
             let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
         }

@@ -93,7 +93,7 @@ impl Route<'_> {
     fn list_without_restart(&self, controller: &ProcessSpec) -> Option<&'static str> {
         let config = self.plan.scenario.settings.config_of(controller);
         let lacks = |key| config.written(key).is_some() && config.written(&step_key(key)).is_none();
-        let fails_back = self.plan.commands("sites-return").next().is_some();
+        let fails_back = self.plan.commands("site-failback").next().is_some();
         match controller.role.as_str() {
             "site-failover" if lacks(FAILOVER) => Some("failover"),
             "site-failover" if fails_back && lacks(FAILBACK) => Some("failback"),

@@ -182,8 +182,25 @@ pub enum Backup {
 }
 
 impl Kind {
-    /// Returns the name used in scenario files and output.
-    pub const fn name(&self) -> &'static str {
+    /// The name in scenario files and in text for people.
+    pub fn name(&self) -> &'static str {
+        Kind::name_of(self.id())
+    }
+
+    /// The name of the kind with this [id](Self::id).
+    pub fn name_of(id: &str) -> &str {
+        match id {
+            "cut" => "network-partition",
+            "silence" => "isolate",
+            "disk-lie" => "disk-fake-sync",
+            "typo" => "misconfigure",
+            same => same,
+        }
+    }
+
+    /// Identifies the kind in JSON. It must not change, because the default name of a fault starts
+    /// with it, and that name seeds the fault's random values.
+    pub const fn id(&self) -> &'static str {
         match self {
             Kind::Kill => "kill",
             Kind::Stop => "stop",

@@ -170,7 +170,7 @@ impl Session {
         let (faults, mut misfired) = self.fault_records(end, &mut gaps);
         // A fault near the horizon may cause an outage that has not started yet, so the run must
         // not pass. A command is no failure, but it can cause an outage too.
-        let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+        let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.id());
         let is_late = |at| end < at + self.scenario.run.stability;
         if self.horizon() <= end
             && disruptive.filter_map(|fault| fault.at).any(is_late)
@@ -320,7 +320,7 @@ impl Session {
         let mut records = Vec::new();
         let mut any_too_late = false;
         for (injection, fault) in self.injector.outcomes().into_iter().zip(self.injector.faults()) {
-            let kind = fault.kind.name().to_string();
+            let kind = fault.kind.id().to_string();
             let mut skipped = |reason: &str| {
                 gaps.push(Gap::FaultNeverStruck {
                     index: injection.fault,

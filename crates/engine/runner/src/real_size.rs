@@ -9,7 +9,7 @@ use hadr_scenario::model::ProcessSpec;
 use crate::session::Session;
 
 const DATANODE: &str = "datanode";
-const NODES_PER_PROCESS: &str = "hadr.datanode.stands-for";
+const NODES_PER_PROCESS: &str = "hadr.datanode.nodes-per-process";
 const REAL_NODES: &str = "datanodes";
 const REAL_RACKS: &str = "datanode-racks";
 const REPLICATION: &str = "dfs.replication";

@@ -140,7 +140,7 @@ impl FaultRecord {
     /// Whether it breaks or overloads something. Operator commands and supervisors may be mere
     /// setup.
     pub(crate) fn is_failure(&self) -> bool {
-        !self.is_command() && self.kind != Kind::Supervise.name()
+        !self.is_command() && self.kind != Kind::Supervise.id()
     }
 
     pub(crate) fn is_command(&self) -> bool {

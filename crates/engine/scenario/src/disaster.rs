@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::digest::hash;
 use hadr_faults::{End, Fault, Group, Kind};
+use hadr_migrate::spelling::hashed_fault;
 
 use super::model::{Disaster, Host, Scenario, Topology};
 use super::neutral_targets::resolve_all;
@@ -82,7 +83,8 @@ impl Scenario {
         }
         // Shard files store this hash, so the `Debug` output of `Fault` and of every type within it
         // must not change. `tests/it/stored_hashes` pins it.
-        let words: Vec<String> = disaster.faults.iter().map(|fault| format!("{fault:?}")).collect();
+        let words: Vec<String> =
+            disaster.faults.iter().map(|fault| hashed_fault(&format!("{fault:?}"))).collect();
         let hash = hash(format!("{:016x} {}", self.hash, words.join(" ")).as_bytes());
         let faults = self.faults.iter().cloned().chain(added).collect();
         Ok(Scenario { hash, faults, ..self.clone() })

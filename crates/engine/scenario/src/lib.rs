@@ -3,7 +3,6 @@
 //! Files are parsed into trees with source positions, so that diagnostics can give a line and
 //! column.
 
-pub mod aliases;
 pub mod assumptions;
 pub mod backup;
 mod data_damage;
@@ -40,5 +39,6 @@ pub use releases::later_keys::SettingScope;
 pub use releases::repurposed::{FIRST_MEANING_NOTE, FirstMeaning, first_meaning_name};
 pub use syntax::diagnostic::Diagnostic;
 pub use syntax::lookalikes::lookalike_error;
+pub use syntax::overrides::Override;
 pub use syntax::source::FileReader;
 pub use vocabulary::Vocabulary;

@@ -10,8 +10,6 @@ use hadr_core::engine::time::SimDuration;
 pub use hadr_core::model::{Arrival, Load};
 use hadr_faults::Fault;
 
-use super::aliases::internal_name;
-
 /// The default group (nameservice) of a process.
 pub const DEFAULT_GROUP: &str = "ns1";
 
@@ -252,15 +250,21 @@ pub struct ConfigLayer {
 }
 
 impl Settings {
-    /// The `override` paths that take precedence over `set`, which has the form
-    /// `config.SECTION.KEY=VALUE`.
+    /// The roles and processes whose `override` takes precedence over `key` in `[config]`.
+    pub fn overriding(&self, key: &str) -> impl Iterator<Item = &str> {
+        let layers = self.overrides.iter().filter(move |(_, layer)| layer.keys.contains_key(key));
+        layers.map(|(name, _)| name.as_str())
+    }
+
+    // TEMP: callers use `overriding`.
     pub fn overruling(&self, set: &str) -> impl Iterator<Item = String> {
-        let rest = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
-        let key = rest.and_then(|(_section, rest)| Some(rest.split_once('=')?.0));
-        self.overrides.iter().filter_map(move |(name, written)| {
-            let key = key.filter(|key| written.keys.contains_key(internal_name("keys", key)))?;
-            Some(format!("override.{name}.{key}"))
-        })
+        let paths = match crate::Override::written(set).path().as_slice() {
+            [table, _, key] if table == "config" => {
+                self.overriding(key).map(|name| format!("override.{name}.{key}")).collect()
+            }
+            _ => Vec::new(),
+        };
+        paths.into_iter()
     }
 
     /// Merges the family, role and process settings, in that order. The process builder applies the

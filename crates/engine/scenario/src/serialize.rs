@@ -10,10 +10,10 @@ use hadr_core::history::EventName;
 use hadr_faults::{
     Backup, Device, Direction, End, Fault, Group, Kind, Part, Pick, Reach, Shape, Trigger, When,
 };
+use hadr_migrate::spelling::Spelling;
 
 use super::model::Finding;
 use super::vocabulary::Vocabulary;
-use crate::syntax::spelling::Spelling;
 
 /// Fields in their order, each with its value as TOML.
 type Fields = Vec<(&'static str, String)>;
@@ -32,7 +32,7 @@ pub fn tables(faults: &[Fault], vocabulary: &Vocabulary) -> String {
 /// Formats faults as a `--set fault=` value, with the names of release 0.1.0. A finding's file name
 /// hashes this text, so it must not change.
 pub fn list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    list_in(faults, vocabulary, Spelling::Internal)
+    list_in(faults, vocabulary, Spelling::Hashed)
 }
 
 /// Like [`list`] with standard names, for commands that are shown to users.
@@ -132,7 +132,7 @@ fn fields(fault: &Fault, vocabulary: &Vocabulary, spelling: Spelling) -> Fields 
         End::Act => {}
     }
     if fault.give_up != SimDuration::from_secs(60) {
-        fields.push((spelling.name("fields", "give_up"), duration(fault.give_up)));
+        fields.push((spelling.name("fields", "target_timeout"), duration(fault.give_up)));
     }
     fields.push(("name", text(&fault.name)));
     fields
@@ -255,9 +255,9 @@ fn trigger(when: &When, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
     let (mut fields, nth, by) = match &when.trigger {
         Trigger::Clock => (Vec::new(), 1, None),
         Trigger::OthersOver => (vec![("over", text("others"))], 1, None),
-        Trigger::Mark { mark, nth, by } => (vec![("mark", text(mark))], *nth, by.as_ref()),
+        Trigger::Mark { mark, nth, by } => (vec![("tracepoint", text(mark))], *nth, by.as_ref()),
         Trigger::Step { mark, nth, effects } => {
-            (vec![("mark", text(mark)), ("effects", effects.to_string())], *nth, None)
+            (vec![("tracepoint", text(mark)), ("effects", effects.to_string())], *nth, None)
         }
         Trigger::RoleClaimed { role, nth, by } => {
             (vec![("claimed", text(role.name()))], *nth, by.as_ref())
@@ -266,7 +266,7 @@ fn trigger(when: &When, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
             (vec![("lost", text(role.name()))], *nth, by.as_ref())
         }
         Trigger::Noted { note, nth, by } => {
-            (vec![("note", text(event_name(note)))], *nth, by.as_ref())
+            (vec![("event", text(event_name(note)))], *nth, by.as_ref())
         }
     };
     if nth != 1 {

@@ -14,7 +14,7 @@ pub const COPIES: [(&str, &str); 10] = [
     ("fsimage-backup", "hadr.fsimage-backup.period"),
     ("fsimage-backup", "hadr.fsimage-backup.edits-period"),
     ("secondary-namenode", "dfs.namenode.checkpoint.period"),
-    ("database", "hadr.database.copied-each"),
+    ("database", "hadr.database.copy-interval"),
     ("database-backup", "hadr.database-backup.log-interval"),
     ("hive-repl", "hadr.hive-repl.interval"),
     ("kudu-backup", "hadr.kudu-backup.interval"),

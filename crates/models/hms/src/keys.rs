@@ -9,7 +9,7 @@ use hadr_core::key_table;
 pub const HIVE_4_0: Profile = Profile("hive-4.0");
 /// Hive 4.0.1 patched so that no session keeps a dead connection (docs/upstream-bugs/README.md). No
 /// such release exists.
-pub const HIVE_4_0_PATCHED: Profile = Profile("hive-4.0-mended");
+pub const HIVE_4_0_PATCHED: Profile = Profile("hive-4.0-patched");
 
 const fn s(s: u64) -> SimDuration {
     SimDuration::from_secs(s)

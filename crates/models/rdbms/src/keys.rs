@@ -211,7 +211,7 @@ key_table! {
     /// Interval at which a server is restored from a copy of the primary instead of replicating
     /// (seconds). 0 means continuous replication.
     HADR_COPIED_EACH: SimDuration {
-        name: "hadr.database.copied-each",
+        name: "hadr.database.copy-interval",
         unit: Secs,
         default: &[(MARIADB_10_11, s(0))],
         sweep: (s(0), s(86_400)),

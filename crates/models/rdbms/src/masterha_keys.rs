@@ -110,7 +110,7 @@ key_table! {
     }
     /// Time to log in over SSH and run one MHA command (milliseconds).
     HADR_COMMAND_SPAN: SimDuration {
-        name: "hadr.masterha.command-span",
+        name: "hadr.masterha.command-duration",
         unit: Millis,
         default: &[(MARIADB_10_11, SimDuration::from_millis(200))],
         sweep: (s(0), s(10)),

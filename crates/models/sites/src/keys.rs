@@ -78,7 +78,7 @@ key_table! {
     /// Whether operators respond, decide and run the failover. If false, failover is automatic,
     /// and a step takes only its own `duration`.
     PEOPLE: bool {
-        name: "hadr.site-failover.people",
+        name: "hadr.site-failover.manual",
         unit: Plain,
         default: &[(PLAIN, true)],
         sweep: (false, true),
@@ -86,7 +86,7 @@ key_table! {
     }
     /// Median response time of the on-call operator (seconds).
     ANSWER: SimDuration {
-        name: "hadr.site-failover.answer",
+        name: "hadr.site-failover.response-time",
         unit: Secs,
         default: &[(PLAIN, s(300))],
         sweep: (s(60), s(3_600)),
@@ -119,7 +119,7 @@ key_table! {
     }
     /// Percentage of runbook steps that fail and must be repeated.
     WRONG_STEPS: u64 {
-        name: "hadr.site-failover.wrong-steps",
+        name: "hadr.site-failover.step-error-percent",
         unit: Plain,
         default: &[(PLAIN, 5)],
         sweep: (0, 50),

@@ -300,7 +300,7 @@ impl Interface for SitesAdmin {
 }
 
 const FAILBACK: CommandSpec = CommandSpec {
-    name: "sites-return",
+    name: "site-failback",
     meaning: "fails back: copies data written since the failover to the primary site, then routes \
               clients to it",
     aimed: true,

@@ -251,7 +251,7 @@ key_table! {
     /// Whether the `oraclePath` file on this server's host starts with 1 (may continue alone). The
     /// file never changes.
     SERVER_ORACLE_SAYS_YES: bool {
-        name: "hadr.server.oracle-says-yes",
+        name: "hadr.server.oracle-grants-quorum",
         unit: Plain,
         default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
@@ -260,7 +260,7 @@ key_table! {
     /// Whether a server runs standalone, as if its zoo.cfg listed no peers. Clients still connect
     /// to all servers.
     SERVER_STANDS_ALONE: bool {
-        name: "hadr.server.stands-alone",
+        name: "hadr.server.standalone",
         unit: Plain,
         default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
@@ -303,7 +303,7 @@ key_table! {
     /// server of another group, whose members and clients never connect to the impersonator. Empty
     /// disables impersonation.
     SERVER_POSES_AS: &'static str {
-        name: "hadr.server.poses-as",
+        name: "hadr.server.impersonates",
         unit: Plain,
         default: &[(ZOOKEEPER_3_8, "")],
         sweep: ("", ""),
@@ -329,7 +329,7 @@ key_table! {
     /// Whether the operator adds a server to its own dynamic configuration as a joiner, if missing,
     /// before starting it. If false, a server that was removed or not yet added cannot restart.
     SERVER_LISTED_AGAIN: bool {
-        name: "hadr.server.listed-again",
+        name: "hadr.server.re-add-on-start",
         unit: Plain,
         default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),

@@ -16,7 +16,7 @@ pub(super) const CASES: &[SmallCase] = &[
         load: FILES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "dn1"
 at = "2s"
 for = "100s"
@@ -395,7 +395,7 @@ metastore = 1
             ("sites", "hadr.site-failover.nameservices", "a,b"),
             ("sites", "hadr.site-failover.databases", "db2"),
             ("sites", "hadr.site-failover.check-interval", "5"),
-            ("sites", "hadr.site-failover.answer", "5"),
+            ("sites", "hadr.site-failover.response-time", "5"),
             ("sites", "hadr.site-failover.decision", "5"),
             ("sites", "hadr.site-failover.step", "5"),
             ("sites", "hadr.site-failover.name-ttl", "10"),

@@ -10,12 +10,12 @@ pub(super) const CASES: &[SmallCase] = &[
         load: QUERIES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad1"
 at = "2s"
 until = "never"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad2"
 at = "2s"
 until = "never"
@@ -44,12 +44,12 @@ until = "never"
         load: UPSERTS,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "tserver1"
 at = "2s"
 until = "never"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "tserver2"
 at = "2s"
 until = "never"
@@ -63,7 +63,7 @@ until = "never"
         load: QUERIES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad1"
 at = "2s"
 until = "never"
@@ -76,7 +76,7 @@ until = "never"
         load: QUERIES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad1"
 at = "2s"
 for = "60s"
@@ -270,7 +270,7 @@ until = "never"
         load: QUERIES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad1"
 at = "2s"
 until = "never"
@@ -284,7 +284,7 @@ until = "never"
         load: QUERIES,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "impalad1"
 at = "2s"
 until = "never"

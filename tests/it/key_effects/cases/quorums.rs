@@ -173,7 +173,7 @@ target = "active-namenode"
 at = "2s"
 until = "never"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "journalnode"
 on = { mark = "qjm/recovered", after = "300us" }
 for = "3m"

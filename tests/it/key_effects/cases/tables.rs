@@ -52,7 +52,7 @@ for = "20s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "hms1"
 at = "2s"
 until = "never"
@@ -70,7 +70,7 @@ until = "never"
         load: INSERTS,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "actor"
 on = { mark = "hive/table-locked" }
 for = "8m"
@@ -130,7 +130,7 @@ at = "5s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "db2"
 at = "2s"
 for = "80s"
@@ -163,7 +163,7 @@ region = "away"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "cut"
+kind = "network-partition"
 target = "db1"
 from = ["db2", "db3"]
 at = "2s"
@@ -178,7 +178,7 @@ for = "70s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "replica-database"
 pick = "all"
 at = "30s"
@@ -217,7 +217,7 @@ for = "40s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "cut"
+kind = "network-partition"
 target = "db1"
 at = "30s"
 for = "100s"
@@ -280,7 +280,7 @@ until = "never"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "cut"
+kind = "network-partition"
 target = "db1"
 from = "mha1"
 at = "2s"
@@ -389,7 +389,7 @@ for = "1s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "cut"
+kind = "network-partition"
 target = "metastore"
 at = "2s"
 for = "90s"
@@ -488,7 +488,7 @@ until = "never"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "cut"
+kind = "network-partition"
 target = "lvs1"
 from = "busiest-metastore"
 at = "20s"
@@ -631,7 +631,7 @@ until = "never"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "hms1"
 at = "2s"
 for = "20s"
@@ -644,7 +644,7 @@ for = "20s"
         load: DDL,
         faults: r#"
 [[fault]]
-kind = "silence"
+kind = "isolate"
 target = "hms1"
 at = "2s"
 for = "30s"

@@ -504,7 +504,7 @@ impl Search<'_> {
         }
         for (injection, fault) in result.outcomes_of(&plan) {
             if matches!(injection.fate, InjectionOutcome::NeverStruck(_)) {
-                *report.missed.entry(fault.kind.name()).or_default() += 1;
+                *report.missed.entry(fault.kind.id()).or_default() += 1;
             }
         }
         if fails_without_bugs {

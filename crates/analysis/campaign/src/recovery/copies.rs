@@ -69,7 +69,7 @@ fn remote_schedule(
 ) -> Option<Schedule> {
     if store.system == DATABASE {
         let replicas = store.home().holders().filter(|it| it.role == DATABASE && !failure.hits(it));
-        let dumps = replicas.map(|replica| finder.duration(replica, "hadr.database.copied-each"));
+        let dumps = replicas.map(|replica| finder.duration(replica, "hadr.database.copy-interval"));
         if let Some(interval) = dumps.min() {
             // Zero means continuous replication.
             return (!interval.is_zero()).then(|| Schedule::every(interval));

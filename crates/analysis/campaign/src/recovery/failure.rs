@@ -323,7 +323,7 @@ impl DisasterEffects {
             affected: hosts(design, &failing),
             destroyed,
             erases: deletes || has(|fault| matches!(fault.kind, Kind::DiskWipe { .. })),
-            has_failback: has(|fault| runs_command(fault, &["sites-return", "site-failback"])),
+            has_failback: has(|fault| runs_command(fault, &["site-failback"])),
             schedule_end: ends.max().unwrap_or_default(),
         }
     }

@@ -8,7 +8,7 @@ use hadr_scenario::model::ProcessSpec;
 use crate::design::Design;
 
 pub(crate) const ORACLE_PATH: &str = "oraclePath";
-pub(crate) const ORACLE_SAYS_YES: &str = "hadr.server.oracle-says-yes";
+pub(crate) const ORACLE_SAYS_YES: &str = "hadr.server.oracle-grants-quorum";
 
 /// Whether the server is in a nameservice's separate ensemble, which `zoo.cfg` does not describe.
 /// The importer names such servers after the nameservice.

@@ -82,7 +82,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     if let Some(duration) =
         timeout.span.filter(|duration| TIMEOUT_MAX < *duration && avoid_stale.text == "false")
     {
-        let isolated = [fault("silence", "busiest-datanode", "10s", "never")];
+        let isolated = [fault("isolate", "busiest-datanode", "10s", "never")];
         let description = "a DataNode's host is isolated";
         let repro = Reproduction::new(description, files, &isolated, Symptom::SomeWait);
         let waits = match duration {

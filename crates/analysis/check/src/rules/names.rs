@@ -402,7 +402,8 @@ fn wrong_http_host(design: &Design<'_>, http: &RawSetting) -> Option<Reproductio
     } else {
         return None;
     };
-    let override_with =
-        |wrong_http_host| format!("override.{name}.hadr.namenode.http-elsewhere={wrong_http_host}");
+    let override_with = |wrong_http_host| {
+        format!("override.{name}.hadr.namenode.wrong-http-address={wrong_http_host}")
+    };
     Some(repro.set(override_with(true)).with_fix(vec![override_with(false)]))
 }

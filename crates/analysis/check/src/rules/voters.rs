@@ -112,7 +112,7 @@ const ADDRESS_LISTS: [(&str, &str); 4] = [
 const JOURNALNODE: &str = "journalnode";
 const ZOOKEEPER: &str = "zookeeper";
 /// The scenario equivalent of an ignored server list.
-const STANDALONE: &str = "hadr.server.stands-alone";
+const STANDALONE: &str = "hadr.server.standalone";
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();

@@ -85,7 +85,7 @@ const FACTS: Facts = Facts {
     backup_roles: &["fsimage-backup"],
     destructive_commands: &["hdfs-delete-written", "hdfs-dfs-rm-written"],
     metadata_roles: &["namenode"],
-    scale_keys: &["hadr.datanode.stands-for"],
+    scale_keys: &["hadr.datanode.nodes-per-process"],
     ..Facts::NONE
 };
 

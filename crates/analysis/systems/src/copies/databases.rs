@@ -8,7 +8,7 @@ const LABEL: &str = "Database";
 
 /// The interval at which a server is restored from a dump, if it does not replicate.
 fn dump_interval_s(links: &Links<'_>, server: &ProcessSpec) -> Option<u64> {
-    links.seconds(server, "hadr.database.copied-each", Unit::Secs).filter(|it| *it != 0)
+    links.seconds(server, "hadr.database.copy-interval", Unit::Secs).filter(|it| *it != 0)
 }
 
 /// Whether the commits of `primary` wait for `replica`, which is one of `replicas`.

@@ -10,7 +10,6 @@ mod tests;
 use hadr_core::model::Registry;
 use hadr_faults::{Fault, Kind};
 use hadr_scenario::Scenario;
-use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::ProcessSpec;
 
 use crate::INTEGRATIONS;
@@ -109,7 +108,7 @@ impl Declaration {
 /// `None` for a system that a user of the library registered.
 fn coverage(plan: &Plan<'_>, fault: &Fault, process: &ProcessSpec) -> Option<Coverage> {
     let role = process.built_by.as_str();
-    let family = Family::of(fault.kind.name())?;
+    let family = Family::of(fault.kind.id())?;
     let system = plan.registry.system_of(role)?.name;
     let declared = &INTEGRATIONS.iter().find(|one| one.system.name == system)?.coverage;
 
@@ -145,7 +144,7 @@ pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
             let Coverage::NotModelled(effect) = coverage(&plan, fault, daemon)? else {
                 return None;
             };
-            let kind = standard_name("faults", fault.kind.name());
+            let kind = fault.kind.name();
             affects(&plan, fault, daemon).then_some((kind, effect))
         });
         let by_usage = passed_watermark(scenario, daemon).map(|it| ("disk.used", it));
@@ -198,7 +197,7 @@ pub fn rows(registry: &Registry) -> Vec<[String; 5]> {
 /// The name of each family and its kinds of fault.
 pub fn families() -> impl Iterator<Item = [String; 2]> {
     FAMILIES.into_iter().map(|(_, name, kinds)| {
-        let kinds = Vec::from_iter(kinds.iter().map(|kind| standard_name("faults", kind)));
+        let kinds = Vec::from_iter(kinds.iter().map(|kind| hadr_faults::Kind::name_of(kind)));
         [name.to_string(), kinds.join(", ")]
     })
 }

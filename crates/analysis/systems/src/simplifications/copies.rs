@@ -2,7 +2,6 @@
 
 use hadr_faults::{Fault, Kind};
 use hadr_scenario::Vocabulary;
-use hadr_scenario::aliases::standard_name;
 use hadr_scenario::warm_up::{COPY_TIME, PeriodicCopy, periodic_copies};
 
 use super::plan::{Plan, is_failure};
@@ -28,7 +27,7 @@ pub(super) fn warning(plan: &Plan<'_>) -> Option<String> {
     Some(format!(
         "the fault can precede the first copy ({}), so the simulated data loss depends on the \
          warm-up; set run.warm_up to {}m",
-        standard_name("keys", key),
+        key,
         (*interval + COPY_TIME).as_millis().div_ceil(60_000)
     ))
 }

@@ -163,7 +163,7 @@ fn group_member_restarts_before_expulsion() {
 fn old_primary_keeps_its_clients() {
     let design = MYSQL.set("topology.roles.database-manager=1");
     let cut = design.with("kind = 'cut', target = 'rack:a', from = ['rack:b'], for = '2m'");
-    cut.warns("former primary", &[design.fault("silence", PRIMARY, "2m")]);
+    cut.warns("former primary", &[design.fault("isolate", PRIMARY, "2m")]);
     let killed = POSTGRESQL.fault("kill", "patroni@primary-database", "never");
     killed.warns("former primary", &[killed.set("config.patroni.watchdog.mode=required")]);
 }

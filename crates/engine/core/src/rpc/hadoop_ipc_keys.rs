@@ -10,7 +10,7 @@ pub const HADOOP_3_3: Profile = Profile("hadoop-3.3");
 /// The defaults of Hadoop 3.4.1.
 pub const HADOOP_3_4: Profile = Profile("hadoop-3.4");
 /// Hadoop 3.4.1 with its known bugs fixed, for fuzzing (docs/upstream-bugs/README.md).
-pub const HADOOP_3_4_PATCHED: Profile = Profile("hadoop-3.4-mended");
+pub const HADOOP_3_4_PATCHED: Profile = Profile("hadoop-3.4-patched");
 
 const fn ms(ms: u64) -> SimDuration {
     SimDuration::from_millis(ms)

@@ -144,7 +144,7 @@ impl PlanGenerator<'_> {
             }
             _ => {}
         }
-        Fault { name: unique_name(fault.kind.name(), existing), when, ..fault }
+        Fault { name: unique_name(fault.kind.id(), existing), when, ..fault }
     }
 
     /// Moves `fault` to `moment` or just after, often targeting the process that acted then.
@@ -189,7 +189,7 @@ fn lost_message(step: &InjectionPoint, (nth, more): (u32, u32), existing: &[Faul
         mishap: MessageFault::Reset,
     };
     Fault {
-        name: unique_name(kind.name(), existing),
+        name: unique_name(kind.id(), existing),
         kind,
         target: Target { of: step.by.clone(), pick: Pick::Newest },
         when: When::at(step.just_before()),

@@ -37,7 +37,7 @@ pub fn pairwise_faults(space: &FaultSpace) -> Vec<Fault> {
     ];
     let targets = space.targets.iter().filter(|group| matches!(group, Group::Process(_)));
     let fault = |of: &Group, (kind, duration): &(Kind, SimDuration)| {
-        let name = format!("{} {} {duration}", kind.name(), of.phrase());
+        let name = format!("{} {} {duration}", kind.id(), of.phrase());
         at_zero(name, kind.clone(), of, End::After(*duration))
     };
     targets.flat_map(|of| kinds.iter().map(|kind| fault(of, kind)).collect::<Vec<_>>()).collect()
@@ -49,7 +49,7 @@ pub fn single_faults(space: &FaultSpace) -> Vec<Fault> {
     let mut all = Vec::new();
     let mut add = |kind: Kind, of: &Group, until: End| {
         let until = if kind.is_one_shot() { End::Act } else { until };
-        let name = format!("{} {}", kind.name(), all.len() + 1);
+        let name = format!("{} {}", kind.id(), all.len() + 1);
         // Allow time for an intercepted message to be sent.
         all.push(Fault { give_up: DURATION, ..at_zero(name, kind, of, until) });
     };

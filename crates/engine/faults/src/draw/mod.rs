@@ -250,7 +250,7 @@ impl<'a> PlanGenerator<'a> {
         let of = if hits_actor { Group::Actor } else { of };
         let until = self.end(&kind, between);
         Fault {
-            name: unique_name(kind.name(), existing),
+            name: unique_name(kind.id(), existing),
             kind,
             target: Target { of, pick: Pick::Newest },
             when,
@@ -424,7 +424,7 @@ mod tests {
             let names: BTreeSet<_> = plan.iter().map(|fault| &fault.name).collect();
             assert_eq!(names.len(), plan.len(), "random values are addressed by name");
             for fault in &plan {
-                kinds.insert(fault.kind.name());
+                kinds.insert(fault.kind.id());
                 let When { trigger, window, after, .. } = &fault.when;
                 let crash = matches!(trigger, Trigger::Step { .. });
                 triggers.insert((crash, *trigger == Trigger::Clock));
@@ -450,7 +450,7 @@ mod tests {
         let plans = |space| {
             (0..500).map(move |nth| PlanGenerator::new(space, 7, nth).plan(&[], SimDuration::ZERO))
         };
-        let kinds = |of| BTreeSet::from_iter(plans(of).flatten().map(|fault| fault.kind.name()));
+        let kinds = |of| BTreeSet::from_iter(plans(of).flatten().map(|fault| fault.kind.id()));
         assert_eq!(&kinds(&requested) - &kinds(&offered), Rare::ALL.map(Rare::name).into());
         for plan in plans(&requested) {
             let damaging = Vec::from_iter(plan.iter().filter(|fault| fault.kind.damages_disk()));

@@ -416,11 +416,7 @@ impl FaultInjector {
         {
             report.permanently_paused.extend(&affected);
         }
-        report.affected.push((
-            now,
-            (state.fault.kind.name(), state.fault.is_background()),
-            affected,
-        ));
+        report.affected.push((now, (state.fault.kind.id(), state.fault.is_background()), affected));
         let phrase =
             hadr_scenario::redact::redact_fault(&state.fault.kind).phrase(&state.fault.until);
         report.lines.push((now, (victims.phrase(world), phrase)));

@@ -13,11 +13,11 @@ const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 
 const TRIGGER: &[Field] = &[
     Field::optional(
-        "mark",
+        "tracepoint",
         Shape::Name(Names::Mark),
         "fires when a process reaches this tracepoint",
     ),
-    Field::optional("note", Shape::Name(Names::Note), "fires when this event is recorded"),
+    Field::optional("event", Shape::Name(Names::Note), "fires when this event is recorded"),
     Field::optional("claimed", ROLE_STATE, "fires when a process enters this state"),
     Field::optional("lost", ROLE_STATE, "fires when a process leaves this state or exits in it"),
     Field::optional("over", Shape::OneOf(&["others"]), "fires when all other faults have ended"),
@@ -47,10 +47,10 @@ pub const KINDS: &[&str] = &[
     "pause",
     "freeze",
     "power-loss",
-    "silence",
+    "isolate",
     "new-address",
     "dns-missing",
-    "cut",
+    "network-partition",
     "flap",
     "swizzle",
     "partition",
@@ -65,7 +65,7 @@ pub const KINDS: &[&str] = &[
     "surge",
     "disk-stall",
     "disk-full",
-    "disk-lie",
+    "disk-fake-sync",
     "disk-wipe",
     "disk-corrupt",
     "restart",
@@ -74,7 +74,7 @@ pub const KINDS: &[&str] = &[
     "admin",
     "supervise",
     "restore",
-    "typo",
+    "misconfigure",
 ];
 
 pub(crate) const FAULT: &[Field] = &[
@@ -96,7 +96,7 @@ pub(crate) const FAULT: &[Field] = &[
         "trigger that ends the fault, or \"never\" or \"tolerated\"; excludes `for`",
     ),
     Field::optional(
-        "give_up",
+        "target_timeout",
         Shape::Span,
         "how long to wait for `target` to match before skipping the fault; default: 60s",
     ),

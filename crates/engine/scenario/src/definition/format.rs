@@ -85,7 +85,7 @@ pub const ROOT: &[Field] = &[
         "expected results when the file is run as a test",
     ),
     Field::optional(
-        "plants",
+        "inject_bugs",
         Shape::List(&Shape::Name(Names::Plant)),
         "known bugs to inject; see `hadr list bugs`",
     ),
@@ -131,7 +131,7 @@ const RUN: &[Field] = &[
         "interruptions closer together than this count as one outage; default: 30s",
     ),
     Field::optional(
-        "noticeable",
+        "outage_threshold",
         Shape::Span,
         "a client that waits longer than this sees an outage; default: 1s",
     ),
@@ -339,7 +339,7 @@ const EXPECT: &[Field] = &[
         "bounds on the durations of recovery phases in every run",
     ),
     Field::optional(
-        "moments",
+        "events",
         Shape::Map(Keys::Any("an event"), &MEASURE),
         "bounds on the time from the first fault to an event's first occurrence, in every run",
     ),

@@ -6,8 +6,6 @@ use serde_json::{Map, Value, json};
 
 use super::format::ROOT;
 use super::shape::{Field, Keys, Shape};
-use crate::aliases::standard_name;
-use crate::syntax::spelling::value_topic;
 use crate::vocabulary::{Section, Vocabulary};
 
 /// The schema of scenario files, sorted and indented.
@@ -25,12 +23,9 @@ fn table(fields: &[Field], vocabulary: &Vocabulary) -> Value {
     let property = |field: &Field| {
         let mut shape = shape(&field.shape, vocabulary);
         shape["description"] = json!(field.meaning);
-        if let Some(topic) = value_topic(field.name) {
-            add_standard_values(topic, &mut shape);
-        }
-        with_alias("fields", field.name, shape)
+        (field.name.to_string(), shape)
     };
-    let properties: Map<String, Value> = fields.iter().flat_map(property).collect();
+    let properties: Map<String, Value> = fields.iter().map(property).collect();
     let required: Vec<&str> =
         fields.iter().filter(|field| field.required).map(|field| field.name).collect();
     json!({
@@ -39,36 +34,6 @@ fn table(fields: &[Field], vocabulary: &Vocabulary) -> Value {
         "required": required,
         "additionalProperties": false,
     })
-}
-
-/// A property under its standard name and, if it was renamed, under its deprecated one.
-fn with_alias(topic: &str, name: &str, schema: Value) -> Vec<(String, Value)> {
-    let standard = standard_name(topic, name);
-    let alias =
-        (standard != name).then(|| (name.to_string(), deprecated(schema.clone(), standard)));
-    [(standard.to_string(), schema)].into_iter().chain(alias).collect()
-}
-
-fn deprecated(mut schema: Value, standard: &str) -> Value {
-    schema["deprecated"] = json!(true);
-    schema["description"] = json!(format!("deprecated name of `{standard}`"));
-    schema
-}
-
-/// Lists standard names first in an `enum`, then the old ones. JSON Schema cannot annotate a member
-/// of an `enum`, so an equivalent `anyOf` marks the deprecated values.
-fn add_standard_values(topic: &str, schema: &mut Value) {
-    let Some(Value::Array(values)) = schema.get("enum").cloned() else { return };
-    let names = values.iter().filter_map(Value::as_str);
-    let standard = Vec::from_iter(names.clone().map(|name| standard_name(topic, name)));
-    let old = Vec::from_iter(names.filter(|name| !standard.contains(name)));
-    if old.is_empty() {
-        return;
-    }
-    let aliases =
-        old.iter().map(|name| deprecated(json!({ "const": name }), standard_name(topic, name)));
-    schema["anyOf"] = [json!({ "enum": standard })].into_iter().chain(aliases).collect();
-    schema["enum"] = standard.into_iter().chain(old).collect();
 }
 
 fn shape(shape: &Shape, vocabulary: &Vocabulary) -> Value {
@@ -113,7 +78,7 @@ fn section(section: &Section) -> Value {
     let mut properties = Map::new();
     let mut patterns = Map::new();
     for key in section.keys {
-        properties.extend(with_alias("keys", key.name(), key_schema(*key)));
+        properties.insert(key.name().to_string(), key_schema(*key));
         let parts = match key.suffix() {
             Suffix::None => continue,
             Suffix::Nameservice => "{1}",
@@ -123,8 +88,7 @@ fn section(section: &Section) -> Value {
         patterns.insert(format!("^{name}(\\.[A-Za-z0-9_-]+){parts}$"), key_schema(*key));
     }
     let profiles: Vec<&str> = section.profiles.iter().map(|profile| profile.0).collect();
-    let mut profile = json!({ "type": "string", "enum": profiles });
-    add_standard_values("profiles", &mut profile);
+    let profile = json!({ "type": "string", "enum": profiles });
     properties.insert("profile".to_string(), profile);
     json!({
         "type": "object",
@@ -138,10 +102,7 @@ fn key_schema(key: &dyn Key) -> Value {
     let defaults: Map<String, Value> = key
         .profiles()
         .into_iter()
-        .flat_map(|profile| {
-            let names = [profile.0, standard_name("profiles", profile.0)];
-            names.map(|name| (name.to_string(), json!(key.stock_text(profile))))
-        })
+        .map(|profile| (profile.0.to_string(), json!(key.stock_text(profile))))
         .collect();
     json!({
         "type": KEY_TYPES,

@@ -7,7 +7,6 @@ use hadr_core::engine::network::intercept::ANY_MESSAGE;
 use hadr_core::engine::time::SimDuration;
 
 use crate::syntax::diagnostic::{SpannedError, shortened};
-use crate::syntax::spelling::value_topic;
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
 
@@ -247,8 +246,7 @@ fn one_of(node: &Node, known: &[&str], what: &str) -> Result<(), SpannedError> {
     if known.contains(&text) {
         return Ok(());
     }
-    let topic = value_topic(what).unwrap_or_default();
-    Err(SpannedError::unknown_in(topic, node.place, what, text, known.iter().copied()))
+    Err(SpannedError::unknown(node.place, what, text, known.iter().copied()))
 }
 
 fn span(node: &Node, text: &str) -> Result<(), SpannedError> {
@@ -268,7 +266,7 @@ fn check_table(node: &Node, fields: &[Field], vocabulary: &Vocabulary) -> Result
             Some(field) => field.shape.check(&entry.node, vocabulary)?,
             None => {
                 let known = fields.iter().map(|field| field.name);
-                return Err(SpannedError::unknown_in("fields", entry.place, "field", name, known));
+                return Err(SpannedError::unknown(entry.place, "field", name, known));
             }
         }
     }

@@ -3,7 +3,6 @@
 
 use hadr_core::engine::config::parse_duration;
 
-use crate::aliases::internal_name;
 use crate::model::{Bound, Measure, Objective, Statistic};
 use crate::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use crate::vocabulary::Vocabulary;
@@ -18,13 +17,13 @@ pub const MEASURES: &[(&str, Measure, bool)] = &[
     ("rpo", Measure::Rpo, true),
     ("lost_acked", Measure::LostAcked, false),
     ("lost_bytes", Measure::LostBytes, false),
-    ("half_there", Measure::PartialWrites, false),
+    ("partial_writes", Measure::PartialWrites, false),
     ("failed", Measure::Failed, false),
     ("unknown", Measure::Unknown, false),
     ("outages", Measure::Outages, false),
     ("failovers", Measure::Failovers, false),
     ("split_brain", Measure::SplitBrain, false),
-    ("dual_belief", Measure::DualActive, true),
+    ("dual_active", Measure::DualActive, true),
     ("stale_reads", Measure::StaleReads, false),
     ("conflicting_writes", Measure::ConflictingWrites, false),
     ("service_rto", Measure::ServiceRto, true),
@@ -60,9 +59,7 @@ pub(crate) fn read_measure(
         Some((prefix, measure_name)) => (Some(prefix), measure_name),
         None => (None, name),
     };
-    let row = |measure_name: &str| {
-        MEASURES.iter().find(|row| row.0 == internal_name("measures", measure_name))
-    };
+    let row = |measure_name: &str| MEASURES.iter().find(|row| row.0 == measure_name);
     let (row, statistic) = match (row(measure_name), measure_name.rsplit_once('_')) {
         (Some(row), _) => (row, Statistic::Each),
         (None, Some((measure_name, suffix))) => match (row(measure_name), statistic(suffix)) {
@@ -96,7 +93,7 @@ pub(crate) fn read_measure(
 }
 
 fn unknown_measure(place: SourcePos, name: &str) -> SpannedError {
-    SpannedError::unknown_in("measures", place, "measure", name, MEASURES.iter().map(|row| row.0))
+    SpannedError::unknown(place, "measure", name, MEASURES.iter().map(|row| row.0))
 }
 
 fn statistic(suffix: &str) -> Option<Statistic> {

@@ -9,13 +9,12 @@ use hadr_faults::{Backup, Device, Direction, Group, Kind, Part, Reach, Shape};
 use super::fields::Fields;
 use super::plan::PlanReader;
 use super::settings::find;
-use crate::aliases::standard_name;
 use crate::syntax::diagnostic::{SpannedError, shortened};
 use crate::syntax::tree::Node;
 
 /// Fields accepted by every kind of fault.
 const COMMON: &[&str] =
-    &["name", "kind", "target", "pick", "at", "on", "within", "for", "until", "give_up"];
+    &["name", "kind", "target", "pick", "at", "on", "within", "for", "until", "target_timeout"];
 
 /// Limited because every request in a surge is simulated.
 const SURGE_MAX: u32 = 1_000;
@@ -29,7 +28,7 @@ const DRIFT_PPM_MAX: i32 = 100_000;
 /// The fields that `kind` accepts in addition to [`COMMON`].
 fn kind_fields(kind: &str) -> &'static [&'static str] {
     match kind {
-        "cut" => &["from", "except", "direction"],
+        "network-partition" => &["from", "except", "direction"],
         "flap" => &["from", "except", "direction", "down", "up"],
         "swizzle" => &["from", "except", "direction", "pause"],
         "partition" => &["shape"],
@@ -46,7 +45,7 @@ fn kind_fields(kind: &str) -> &'static [&'static str] {
         "clock-drift" => &["ppm"],
         "admin" => &["command", "arguments"],
         "restore" => &["from", "taken"],
-        "typo" => &["key", "value"],
+        "misconfigure" => &["key", "value"],
         _ => &[],
     }
 }
@@ -57,16 +56,10 @@ impl PlanReader<'_> {
         let rows = families.flat_map(|family| self.vocabulary.keys_of(family)).collect();
         let (name, text) = (key.text().unwrap_or_default(), value.scalar().unwrap_or_default());
         let Some(found) = find(&rows, name) else {
-            return Err(SpannedError::unknown_in(
-                "keys",
-                key.place,
-                "key",
-                name,
-                rows.keys().copied(),
-            ));
+            return Err(SpannedError::unknown(key.place, "key", name, rows.keys().copied()));
         };
         found.key.check(&text).map_err(|reason| {
-            let name = standard_name("keys", name);
+            let name = name;
             let hint = "to simulate a daemon that cannot start with an invalid value, use `kill`";
             SpannedError::at(value.place, format!("{name}: {}", shortened(&reason))).hint(hint)
         })?;
@@ -76,7 +69,7 @@ impl PlanReader<'_> {
     pub(crate) fn kind(&self, fields: Fields<'_>) -> Result<Kind, SpannedError> {
         let node = fields.node("kind").expect("the shape demands it");
         let name = node.text().unwrap_or_default();
-        let (own, label) = (kind_fields(name), standard_name("faults", name));
+        let (own, label) = (kind_fields(name), name);
         for (field, entry) in fields.0.table().into_iter().flatten() {
             if !COMMON.contains(&field.as_str()) && !own.contains(&field.as_str()) {
                 let error =
@@ -100,10 +93,10 @@ impl PlanReader<'_> {
             "stop" | "pause" => Kind::Stop,
             "freeze" => Kind::Freeze,
             "power-loss" => Kind::PowerLoss,
-            "silence" => Kind::Silence,
+            "isolate" => Kind::Silence,
             "new-address" => Kind::NewAddress,
             "dns-missing" => Kind::DnsMissing,
-            "cut" => Kind::Cut(self.reach(fields)?),
+            "network-partition" => Kind::Cut(self.reach(fields)?),
             "flap" => {
                 let (down, up) =
                     (duration("down", "down = \"2s\"")?, duration("up", "up = \"3s\"")?);
@@ -165,7 +158,7 @@ impl PlanReader<'_> {
             }
             "disk-stall" => Kind::DiskStall,
             "disk-full" => Kind::DiskFull,
-            "disk-lie" => Kind::DiskLie,
+            "disk-fake-sync" => Kind::DiskLie,
             "disk-wipe" => Kind::DiskWipe { files: self.wiped_files(fields)? },
             "disk-corrupt" => {
                 Kind::DiskCorrupt { records: fields.count_in("records", 1, 1..=1_000_000)? }
@@ -194,17 +187,12 @@ impl PlanReader<'_> {
                 Kind::ClockDrift { ppm }
             }
             "supervise" => Kind::Supervise,
-            "typo" => self.misconfiguration(
+            "misconfigure" => self.misconfiguration(
                 required("key", "key = \"ha.zookeeper.session-timeout.ms\"")?,
                 required("value", "value = 1000")?,
             )?,
             "admin" => {
-                let known = || {
-                    self.vocabulary
-                        .commands
-                        .iter()
-                        .map(|command| standard_name("commands", command.name))
-                };
+                let known = || self.vocabulary.commands.iter().map(|command| command.name);
                 let example =
                     || format!("expected one of: {}", known().collect::<Vec<_>>().join(", "));
                 let command = fields.text("command");

@@ -5,7 +5,6 @@ use hadr_core::engine::limits::EVENTS_PER_RUN_MAX;
 use hadr_core::engine::time::SimDuration;
 
 use super::fields::Fields;
-use crate::aliases::standard_name;
 use crate::model::{Arrival, Load, RunTiming};
 use crate::redact::each_setting;
 use crate::syntax::diagnostic::SpannedError;
@@ -73,7 +72,7 @@ fn check_settings(root: Fields<'_>) -> Result<(), SpannedError> {
     let block_limits = [("dfs.blocksize", block_bytes), ("dfs.block.size", block_bytes)];
     let mut result = Ok(());
     each_setting(&mut root.0.clone(), &[], &mut |key, node| {
-        let key = standard_name("keys", key);
+        let key = key;
         let mut limits = SETTINGS_MAX.into_iter().chain(block_limits);
         let Some((_, limit)) = limits.find(|(name, _)| *name == key) else { return };
         let text = node.scalar().unwrap_or_default();

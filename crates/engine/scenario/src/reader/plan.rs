@@ -8,7 +8,6 @@ use hadr_core::model::Load;
 use hadr_faults::{End, Fault, Group, Kind, Pick, Target, Trigger, When, Window};
 
 use super::fields::Fields;
-use crate::aliases::standard_name;
 use crate::model::Topology;
 use crate::neutral_targets::{NEUTRAL_TARGETS, NeutralTarget};
 use crate::syntax::diagnostic::{SourcePos, SpannedError};
@@ -114,9 +113,9 @@ impl PlanReader<'_> {
         }
         let when = When { within: fields.duration("within").unwrap_or_default(), ..when };
         let until = self.end(fields, &kind)?;
-        let default_name = || format!("{} {}", kind.name(), of.phrase());
+        let default_name = || format!("{} {}", kind.id(), of.phrase());
         let name = fields.text("name").map_or_else(default_name, str::to_string);
-        let give_up = fields.duration("give_up").unwrap_or(SimDuration::from_secs(60));
+        let give_up = fields.duration("target_timeout").unwrap_or(SimDuration::from_secs(60));
         Ok(Fault { name, kind, target: Target { of, pick }, when, until, give_up })
     }
 
@@ -127,10 +126,7 @@ impl PlanReader<'_> {
                 None => Ok(End::Act),
                 Some(node) => Err(SpannedError::at(
                     node.place,
-                    format!(
-                        "`{}` is a one-off action; remove `for` or `until`",
-                        standard_name("faults", kind.name())
-                    ),
+                    format!("`{}` is a one-off action; remove `for` or `until`", kind.name()),
                 )),
             };
         }
@@ -163,11 +159,10 @@ impl PlanReader<'_> {
     fn crash_point(fields: Fields<'_>, kind: &Kind) -> Result<When, SpannedError> {
         let effects = fields.node("effects").expect("the caller found it");
         if !matches!(kind, Kind::Kill | Kind::PowerLoss) {
-            let message =
-                format!("`{}` does not support `effects`", standard_name("faults", kind.name()));
+            let message = format!("`{}` does not support `effects`", kind.name());
             return Err(SpannedError::at(effects.place, message).hint("use kill or power-loss"));
         }
-        let Some(mark) = fields.text("mark") else {
+        let Some(mark) = fields.text("tracepoint") else {
             let error = SpannedError::at(effects.place, "`effects` needs a `tracepoint`");
             return Err(
                 error.hint("on = { tracepoint = \"engine/disk-write\", nth = 3, effects = 0 }")
@@ -176,13 +171,13 @@ impl PlanReader<'_> {
         for (other, reason) in [
             ("by", "the tracepoint is always counted in the target"),
             ("after", "the target crashes immediately"),
-            ("note", "the tracepoint must be the only trigger"),
+            ("event", "the tracepoint must be the only trigger"),
             ("claimed", "the tracepoint must be the only trigger"),
             ("lost", "the tracepoint must be the only trigger"),
             ("over", "the tracepoint must be the only trigger"),
         ] {
             if let Some(node) = fields.node(other) {
-                let other = standard_name("fields", other);
+                let other = other;
                 return Err(SpannedError::at(
                     node.place,
                     format!("cannot combine `{other}` with `effects`: {reason}"),
@@ -217,18 +212,18 @@ impl PlanReader<'_> {
         let nth = fields.count_in("nth", 1, 1..=1_000_000)?;
         let by = || fields.node("by").map(|node| self.group(node)).transpose();
         let after = fields.duration("after").unwrap_or_default();
-        let sources = ["mark", "note", "claimed", "lost", "over"];
+        let sources = ["tracepoint", "event", "claimed", "lost", "over"];
         let mut written = sources.into_iter().filter_map(|name| Some((name, fields.text(name)?)));
         let (Some((source, text)), None) = (written.next(), written.next()) else {
-            let sources = sources.map(|source| standard_name("fields", source));
+            let sources = sources.map(|source| source);
             let message = format!("a trigger needs exactly one of {}", sources.join(", "));
             return Err(SpannedError::at(fields.0.place, message));
         };
         let role = || ROLES.iter().find(|role| role.name() == text).copied();
         let role = || role().expect("the shape lists the roles");
         let trigger = match source {
-            "mark" => Trigger::Mark { mark: text.to_string(), nth, by: by()? },
-            "note" => Trigger::Noted { note: EventName::named(text), nth, by: by()? },
+            "tracepoint" => Trigger::Mark { mark: text.to_string(), nth, by: by()? },
+            "event" => Trigger::Noted { note: EventName::named(text), nth, by: by()? },
             "claimed" => Trigger::RoleClaimed { role: role(), nth, by: by()? },
             "lost" => Trigger::RoleLost { role: role(), nth, by: by()? },
             _ => {

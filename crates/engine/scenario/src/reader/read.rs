@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimDuration;
+use hadr_migrate::spelling::Spelling;
 
 use super::backups::read_backups;
 use super::bounds::{read_bound, read_measure, read_objective};
@@ -30,6 +31,7 @@ use crate::model::{
 use crate::redact::Redactor;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError, shortened};
 use crate::syntax::source::FileReader;
+use crate::syntax::spelling::respell;
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
 
@@ -81,7 +83,9 @@ pub fn load(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Loaded, Diagnostic> {
-    Ok(Request { path, sets, reader, vocabulary }.load()?.loaded)
+    Ok(Request { path, sets: &crate::Override::all_written(sets), reader, vocabulary }
+        .load()?
+        .loaded)
 }
 
 pub(super) fn read_root(
@@ -138,7 +142,7 @@ pub(super) fn read_root(
     let expect = fields
         .table("expect")
         .map_or(Ok(Expect::default()), |fields| read_expect(fields, &topology, vocabulary))?;
-    let bugs = fields.items("plants").iter().filter_map(Node::text).map(str::to_string);
+    let bugs = fields.items("inject_bugs").iter().filter_map(Node::text).map(str::to_string);
     let mut sizes = read_sizes(fields, vocabulary);
     sizes.extend(read_recovery(fields, &topology)?);
     sizes.extend(read_backups(fields, &topology)?);
@@ -171,7 +175,8 @@ fn redacted_hash(root: &Node, vocabulary: &Vocabulary) -> u64 {
 
 /// Hashes everything that can affect a run, which excludes names, comments and expectations.
 pub fn tree_hash(root: &Node) -> u64 {
-    let mut root = root.clone();
+    let mut root = respell(root.clone(), &[], Spelling::Hashed)
+        .expect("a loaded tree has only standard names");
     if let Value::Table(table) = &mut root.value {
         let ignored = ["name", "about", "objectives", "expect", "finding", "every"];
         table.retain(|name, _| !ignored.contains(&name.as_str()));
@@ -202,7 +207,7 @@ fn read_run(fields: Option<Fields<'_>>) -> Result<RunTiming, SpannedError> {
         jitter: duration("jitter", 60),
         measure_from: fields.and_then(|fields| fields.duration("measure_from")),
         stability: duration("stability", 30),
-        noticeable: duration("noticeable", 1),
+        noticeable: duration("outage_threshold", 1),
     };
     if run.horizon.is_zero() {
         let place = fields.and_then(|fields| fields.node("horizon")).map(|node| node.place);
@@ -369,7 +374,7 @@ fn read_expect(
         phases.insert(name.clone(), read_bound(entry.node.place, &text, true)?);
     }
     let mut moments = BTreeMap::new();
-    for (name, entry) in fields.node("moments").and_then(Node::table).into_iter().flatten() {
+    for (name, entry) in fields.node("events").and_then(Node::table).into_iter().flatten() {
         if vocabulary.notes.iter().all(|note| note.name != name) {
             let known = vocabulary.notes.iter().map(|note| note.name);
             return Err(SpannedError::unknown(entry.place, "event", name, known));

@@ -5,9 +5,9 @@ use super::raw_settings::collect_settings;
 use super::read::{Document, Loaded, read_root};
 use super::removed_roles::check_unused;
 use super::settings::UnusedKey;
-use crate::aliases::standard_name;
 use crate::releases::repurposed::FirstMeaning;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
+use crate::syntax::overrides::Override;
 use crate::syntax::removal::Remover;
 use crate::syntax::source::{FileReader, Merged, SET_SOURCE, merge_files};
 use crate::vocabulary::Vocabulary;
@@ -16,7 +16,7 @@ use crate::vocabulary::Vocabulary;
 #[derive(Clone, Copy)]
 pub struct Request<'a> {
     pub path: &'a str,
-    pub sets: &'a [String],
+    pub sets: &'a [Override],
     pub reader: &'a dyn FileReader,
     pub vocabulary: &'a Vocabulary,
 }
@@ -84,7 +84,7 @@ impl<'a> Request<'a> {
         let at = |place: SourcePos| {
             format!("{}:{}", sources.name(place.source), sources.line_and_column(place).0)
         };
-        let name = |unused: &UnusedKey| shortened(standard_name("keys", &unused.key));
+        let name = |unused: &UnusedKey| shortened(&unused.key);
         let warnings = unused.iter().filter_map(|key| {
             let (_, reason) = key.rejected.as_ref()?;
             Some(format!("{}: ignoring {}: {reason}", at(key.place), name(key)))
@@ -114,10 +114,8 @@ fn unused_in_files(
     if let Some((error, _)) = &set.rejected {
         return Err(error.clone());
     }
-    let message = format!(
-        "no model uses the key \"{}\", so setting it has no effect",
-        shortened(standard_name("keys", &set.key))
-    );
+    let message =
+        format!("no model uses the key \"{}\", so setting it has no effect", shortened(&set.key));
     let hint = set.overridden_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
         format!("[config.{section}] overrides this key; set it there instead")
     });

@@ -9,7 +9,6 @@ use hadr_core::engine::config::{Key, Profile, Suffix, parse_bytes};
 
 use super::metastore_store;
 use super::upstream_values::upstream_equivalent;
-use crate::aliases::{internal_name, standard_name};
 use crate::model::{ConfigLayer, ProcessSpec, Settings};
 use crate::releases::later_keys::SettingScope;
 use crate::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
@@ -37,7 +36,7 @@ pub struct KeyMatch {
 
 /// Looks up a key by its current or deprecated name, with any suffix that it allows.
 pub fn find(rows: &BTreeMap<&'static str, &'static dyn Key>, name: &str) -> Option<KeyMatch> {
-    if let Some(key) = rows.get(internal_name("keys", name)) {
+    if let Some(key) = rows.get(name) {
         return Some(KeyMatch { key: *key, name: key.name().to_string() });
     }
     let dots = name.char_indices().rev().filter(|(_, c)| *c == '.').map(|(at, _)| at);
@@ -217,13 +216,11 @@ impl Reader<'_> {
         let is_for_other_port =
             port.is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
         let known = rows.iter().filter(|_| name.len() <= 200 && !is_for_other_port);
-        let known = known.flat_map(|(known, key)| {
-            [*known, standard_name("keys", known)].map(|it| (distance(name, it), it, key.name()))
-        });
+        let known = known.map(|(known, key)| (distance(name, known), *known, key.name()));
         let similar = Vec::from_iter(known.filter(|(edits, ..)| *edits <= 2));
         let Some((_, nearest, _)) = similar.iter().min() else { return Ok(None) };
 
-        let hint = format!("did you mean \"{}\"?", standard_name("keys", nearest));
+        let hint = format!("did you mean \"{}\"?", nearest);
         let error = SpannedError::at(place, format!("unknown key \"{name}\"")).hint(&hint);
         let keys = Vec::from_iter(similar.iter().map(|(.., key)| *key));
         match scope.predates(&keys, self.vocabulary) {
@@ -236,21 +233,13 @@ impl Reader<'_> {
         let profiles = self.vocabulary.profiles_of(family);
         let found = profiles.iter().find(|profile| profile.0 == text).copied();
         let known = profiles.iter().map(|profile| profile.0);
-        found.ok_or_else(|| {
-            SpannedError::unknown_in(
-                "profiles",
-                node.place,
-                "profile",
-                standard_name("profiles", text),
-                known,
-            )
-        })
+        found.ok_or_else(|| SpannedError::unknown(node.place, "profile", text, known))
     }
 }
 
 /// The error for an invalid value, and a reason that does not quote the value.
 fn invalid_value(key: &dyn Key, reason: &str, place: SourcePos) -> (SpannedError, String) {
-    let message = format!("{}: {}", standard_name("keys", key.name()), shortened(reason));
+    let message = format!("{}: {}", key.name(), shortened(reason));
     let expected = reason.split(", found").next().filter(|text| !text.contains('"'));
     let expected = expected.map_or_else(|| format!("expected {}", key.expected()), str::to_string);
     (SpannedError::at(place, message).hint(key.meaning()), expected)

@@ -4,7 +4,6 @@
 use std::fmt;
 
 use super::plain_text::printable;
-use crate::aliases::standard_name;
 use crate::redact::quotable;
 
 /// A position in a source file.
@@ -99,25 +98,11 @@ impl SpannedError {
         name: &str,
         known: impl IntoIterator<Item = &'a str>,
     ) -> SpannedError {
-        SpannedError::unknown_in("", place, what, name, known)
-    }
-
-    /// Like [`Self::unknown`] for names with aliases in `topic`. Matches against both spellings and
-    /// suggests only standard names.
-    pub fn unknown_in<'a>(
-        topic: &str,
-        place: SourcePos,
-        what: &str,
-        name: &str,
-        known: impl IntoIterator<Item = &'a str>,
-    ) -> SpannedError {
         // Enough for all fields of a fault, which no command lists.
         const LISTED_MAX: usize = 48;
-        let internal: Vec<&str> = known.into_iter().collect();
-        let known = Vec::from_iter(internal.iter().map(|name| standard_name(topic, name)));
-        let near = nearest(name, &[&known[..], &internal].concat());
+        let known = Vec::from_iter(known);
         let error = SpannedError::at(place, format!("unknown {what} \"{}\"", shortened(name)));
-        match near.map(|near| standard_name(topic, near)) {
+        match nearest(name, &known) {
             Some(near) => error.hint(format!("did you mean \"{near}\"?")),
             None if known.is_empty() => error.hint("none is defined"),
             None if known.len() <= LISTED_MAX => {

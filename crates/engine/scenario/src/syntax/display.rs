@@ -6,7 +6,6 @@ use super::plain_text::check_text;
 use super::removal::take_removals;
 use super::resolve::json;
 use super::source::{is_json, parse_file};
-use super::spelling::Spelling;
 use super::tree::{Entry, Node, Value};
 use crate::definition::format::ROOT;
 use crate::definition::shape::Shape;
@@ -32,7 +31,7 @@ impl Request<'_> {
             let node = Node { place: root.place, value: Value::Text(self.stem().to_string()) };
             table.entry("name".to_string()).or_insert(Entry { place: root.place, node });
         }
-        Ok(layout::toml(&Spelling::Standard.tree(root, &[]).map_err(locate)?))
+        Ok(layout::toml(&root))
     }
 
     /// Returns `text`, which is the content of the file, without secrets.
@@ -54,7 +53,7 @@ impl Request<'_> {
         if redacted == written {
             return Ok(text.to_string());
         }
-        Ok(format!("{:#}\n", json(Spelling::Standard.tree(redacted, &[]).map_err(locate)?)))
+        Ok(format!("{:#}\n", json(redacted)))
     }
 
     /// Validates one file, whose includes may supply required fields.

@@ -4,7 +4,6 @@
 
 use super::overlay::{inline, key};
 use super::tree::{Node, Table};
-use crate::aliases::standard_name;
 use crate::definition::format::ROOT;
 use crate::definition::shape::Shape;
 
@@ -54,7 +53,7 @@ fn is_tabular(node: &Node) -> bool {
 /// The entries with their shapes: fields in the order of their definition, or `profile` first.
 fn in_order<'a>(table: &'a Table, shape: &'a Shape) -> Vec<(&'a str, &'a Node, &'a Shape)> {
     let fields = if let Shape::Table(fields) = shape { *fields } else { &[] };
-    let index = |name: &str| fields.iter().position(|it| standard_name("fields", it.name) == name);
+    let index = |name: &str| fields.iter().position(|it| it.name == name);
     let mut entries = Vec::from_iter(table.iter().map(|(name, entry)| {
         let shape = index(name).map_or(&Shape::Scalar, |index| &fields[index].shape);
         (name.as_str(), &entry.node, shape)

@@ -6,6 +6,7 @@ pub mod json;
 mod layout;
 pub(super) mod lookalikes;
 pub mod overlay;
+pub mod overrides;
 pub mod plain_text;
 pub(super) mod removal;
 pub mod resolve;

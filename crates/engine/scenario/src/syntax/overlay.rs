@@ -5,9 +5,9 @@
 //! Merge Patch (RFC 7396) without `null`.
 
 use super::diagnostic::{Diagnostic, Sources};
+use super::overrides::Override;
 use super::removal::Remover;
 use super::source::{FileReader, merge_files};
-use super::spelling::Spelling;
 use super::tree::{Node, Table, Value};
 use crate::redact::Redactor;
 use crate::serialize::text;
@@ -65,8 +65,9 @@ fn read(
 ) -> Result<Node, Diagnostic> {
     let mut sources = Sources::default();
     let remover = Remover { vocabulary, kept: None };
-    let root = merge_files(file, sets, (reader, remover), &mut sources)?.root;
-    Spelling::Standard.tree(root, &[]).map_err(|error| sources.diagnostic(error))
+    let root =
+        merge_files(file, &Override::all_written(sets), (reader, remover), &mut sources)?.root;
+    Ok(root)
 }
 
 fn render(include: &str, base: &Node, modified: &Node) -> String {

@@ -5,7 +5,6 @@ use serde_json::Value as Json;
 use super::diagnostic::{Diagnostic, Sources};
 use super::removal::Remover;
 use super::source::{FileReader, merge_files};
-use super::spelling::Spelling;
 use super::tree::{Node, Value};
 use crate::redact::Redactor;
 use crate::vocabulary::Vocabulary;
@@ -24,7 +23,7 @@ pub fn resolve(
     let remover = Remover { vocabulary: Some(vocabulary), kept: None };
     let mut root = merge_files(path, &[], (reader, remover), &mut sources)?.root;
     redactor.document(&mut root, vocabulary);
-    Spelling::Standard.tree(root, &[]).map(json).map_err(|error| sources.diagnostic(error))
+    Ok(json(root))
 }
 
 pub(super) fn json(node: Node) -> Json {

@@ -3,12 +3,15 @@
 //! A file overrides its includes and `--set` overrides both, as with Hadoop's resources and Cargo's
 //! `--config`. All I/O goes through a [`FileReader`].
 
+use hadr_migrate::spelling::Spelling;
+
 use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
 use super::json::read_json;
+use super::overrides::Override;
 use super::plain_text::check_text;
 use super::removal::{Removal, Remover, take_removals};
-use super::spelling::Spelling;
-use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
+use super::spelling::respell;
+use super::tree::{Entry, Node, Table, Value, read_toml};
 use crate::reader::suffix::strip_nameservice_suffixes;
 use crate::redact::bind_outcomes;
 
@@ -22,6 +25,11 @@ pub trait FileReader {
     /// # Errors
     /// Returns the reason why it cannot be read.
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
+
+    /// The document of a file that hadr has generated. It is loaded without being written as text.
+    fn generated(&self, _path: &str) -> Option<&toml_edit::DocumentMut> {
+        None
+    }
 
     /// Whether the file was merged from its includes, and so may be as large as all of them.
     fn is_resolved(&self, _path: &str) -> bool {
@@ -45,7 +53,7 @@ pub fn read_tree(
     reader: &dyn FileReader,
     sources: &mut Sources,
 ) -> Result<Node, Diagnostic> {
-    Ok(merge_files(path, sets, (reader, Remover::default()), sources)?.root)
+    Ok(merge_files(path, &Override::all_written(sets), (reader, Remover::default()), sources)?.root)
 }
 
 /// A file merged with its includes.
@@ -58,14 +66,14 @@ pub(crate) struct Merged {
 /// Like [`read_tree`], with control over the removal of roles.
 pub(crate) fn merge_files(
     path: &str,
-    sets: &[String],
+    sets: &[Override],
     input: (&dyn FileReader, Remover<'_>),
     sources: &mut Sources,
 ) -> Result<Merged, Diagnostic> {
     let Merged { mut root, mut removals } = read_whole(path, input, sources)?;
     for set in sets {
-        let source = sources.add(SET_SOURCE, set);
-        match parse_file_override(set) {
+        let source = sources.add(SET_SOURCE, set.as_str());
+        match set.file() {
             Some((path, file)) => {
                 merge_table(&mut root, &steps(path), (file, source), input, sources)?
             }
@@ -132,7 +140,7 @@ pub(super) fn parse_file(path: &str, source: usize, text: &str) -> Result<Node, 
         let error = SpannedError::at(applications.place, "this is an estate, not a scenario");
         return Err(error.hint("pass it to `hadr plan`"));
     }
-    Spelling::Internal.tree(flatten_keys(root)?, &[])
+    respell(flatten_keys(root)?, &[], Spelling::Standard)
 }
 
 fn read_file(
@@ -141,10 +149,18 @@ fn read_file(
     sources: &mut Sources,
     depth: usize,
 ) -> Result<Merged, Diagnostic> {
-    let files = if reader.is_resolved(path) { FILES_MAX } else { 1 };
-    let text = read_text(path, reader, files * FILE_BYTES_MAX)?;
-    let source = sources.add(path, &text);
-    let mut root = parse_file(path, source, &text).map_err(|error| sources.diagnostic(error))?;
+    let root = match reader.generated(path) {
+        Some(document) => {
+            let place = SourcePos { source: sources.add(path, ""), offset: 0 };
+            flatten_keys(Node::of_table(document.as_table(), place))
+        }
+        None => {
+            let files = if reader.is_resolved(path) { FILES_MAX } else { 1 };
+            let text = read_text(path, reader, files * FILE_BYTES_MAX)?;
+            parse_file(path, sources.add(path, &text), &text)
+        }
+    };
+    let mut root = root.map_err(|error| sources.diagnostic(error))?;
     let removals = take_removals(&mut root).map_err(|error| sources.diagnostic(error))?;
     let mut own = Merged { root, removals };
     let Value::Table(table) = &mut own.root.value else { return Ok(own) };
@@ -246,14 +262,14 @@ fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), Spanned
     Ok(())
 }
 
-fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), SpannedError> {
+fn apply_set(root: &mut Node, source: usize, set: &Override) -> Result<(), SpannedError> {
     let place = SourcePos { source, offset: 0 };
-    let (path, value) = split_set(set)
+    let value = set
+        .value(source)
         .ok_or_else(|| SpannedError::at(place, "expected path=value, such as run.horizon=5m"))?;
-    let steps = steps(path);
-    let value = read_set_value(source, path.len() + 1, value);
+    let steps = set.path();
     let value =
-        Spelling::Internal.tree(value, &Vec::from_iter(steps.iter().map(String::as_str)))?;
+        respell(value, &Vec::from_iter(steps.iter().map(String::as_str)), Spelling::Standard)?;
     let mut node = root;
     for (nth, step) in steps.iter().enumerate() {
         node = match &mut node.value {
@@ -307,12 +323,7 @@ fn merge_table(
     let place = SourcePos { source, offset: 0 };
     for step in steps {
         let Value::Table(mut table) = part.value else { break };
-        let missing = || {
-            SpannedError::at(
-                place,
-                format!("{file} has no [{}]", Spelling::Standard.path(steps).join(".")),
-            )
-        };
+        let missing = || SpannedError::at(place, format!("{file} has no [{}]", steps.join(".")));
         part = table.remove(step).ok_or_else(|| sources.diagnostic(missing()))?.node;
     }
     for step in steps.iter().rev() {
@@ -336,7 +347,7 @@ pub(crate) fn split_set(set: &str) -> Option<(&str, &str)> {
 
 /// Splits a dotted path. Everything after `config.<section>` or `override.<name>` is one upstream
 /// key.
-pub(crate) fn steps(path: &str) -> Vec<String> {
+pub fn steps(path: &str) -> Vec<String> {
     let mut steps = vec![String::new()];
     let mut quoted = false;
     for c in path.trim().chars() {
@@ -347,7 +358,7 @@ pub(crate) fn steps(path: &str) -> Vec<String> {
             c => steps.last_mut().expect("never empty").push(c),
         }
     }
-    Spelling::Internal.path(&steps)
+    Spelling::Standard.path(&steps)
 }
 
 #[cfg(test)]

@@ -1,114 +1,43 @@
-//! Converts a document tree between the old and new names in [`aliases`](crate::aliases).
-//!
-//! A name is converted only at the paths where it has that meaning, so a host called `isolate`
-//! keeps its name. Paths are those of `--set`: a list item contributes its index.
+//! Respells the names in a document tree. `hadr-migrate` has the rules.
+
+use hadr_migrate::aliases::in_topic;
+use hadr_migrate::spelling::Spelling;
 
 use super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::tree::{Node, Table, Value};
-use crate::aliases::{in_topic, internal_name, standard_name};
 
-/// The spelling to convert to.
-#[derive(Clone, Copy)]
-pub(crate) enum Spelling {
-    /// Old names, for merging, lookup and hashing.
-    Internal,
-    /// New names, for output.
-    Standard,
+/// Converts `node`, which is at `path` in its document, and everything below it.
+///
+/// # Errors
+/// A table has both spellings of one name.
+pub(crate) fn respell(node: Node, path: &[&str], spelling: Spelling) -> Result<Node, SpannedError> {
+    let value = match node.value {
+        Value::Text(text) => Value::Text(spelling.value(path, &text).into()),
+        Value::List(items) => {
+            let path = [path, &["0"]].concat(); // no rule depends on the index
+            let items = items.into_iter().map(|item| respell(item, &path, spelling));
+            Value::List(items.collect::<Result<_, _>>()?)
+        }
+        Value::Table(table) => Value::Table(respell_table(table, path, spelling)?),
+        scalar @ (Value::Number(_) | Value::Flag(_)) => scalar,
+    };
+    Ok(Node { place: node.place, value })
 }
 
-impl Spelling {
-    /// Converts a name of `topic`.
-    pub(crate) fn name<'a>(self, topic: &str, name: &'a str) -> &'a str {
-        match self {
-            Spelling::Internal => internal_name(topic, name),
-            Spelling::Standard => standard_name(topic, name),
+fn respell_table(table: Table, path: &[&str], spelling: Spelling) -> Result<Table, SpannedError> {
+    let mut converted = Table::new();
+    for (name, mut entry) in table {
+        let place = entry.place;
+        entry.node = respell(entry.node, &[path, &[&name]].concat(), spelling)?;
+        if let Some(other) = converted.insert(spelling.key(path, &name), entry) {
+            let [old, new] = [Spelling::Hashed, Spelling::Standard]
+                .map(|spelling| shortened(&spelling.key(path, &name)));
+            let message = format!("both \"{new}\" and its old name \"{old}\" are set");
+            let error = SpannedError::at(place.max(other.place), message);
+            return Err(error.hint(format!("remove \"{old}\"")));
         }
     }
-
-    /// Converts the measure in `[SERVICE.]MEASURE[_STATISTIC]`.
-    pub(crate) fn measure(self, name: &str) -> String {
-        let (service, rest) = name.split_at(name.rfind('.').map_or(0, |dot| dot + 1));
-        let mut measures = in_topic("measures").flat_map(|alias| [alias.old, alias.new]);
-        let converted = measures.find_map(|measure| {
-            let statistic = rest.strip_prefix(measure)?;
-            (statistic.is_empty() || statistic.starts_with('_'))
-                .then(|| format!("{service}{}{statistic}", self.name("measures", measure)))
-        });
-        converted.unwrap_or_else(|| name.to_string())
-    }
-
-    /// Converts the name of an entry of the table at `parent`.
-    fn key(self, parent: &[&str], name: &str) -> String {
-        match (parent, internal_name("fields", name)) {
-            ([], "plants")
-            | (["run"], "noticeable")
-            | (["expect"], "moments")
-            | (["fault", _], "give_up")
-            | (["fault", _, "on" | "until"], "mark" | "note") => self.name("fields", name).into(),
-            (["config" | "override", _], _) => self.name("keys", name).into(),
-            (["expect", "measures"], _) => self.measure(name),
-            _ => name.into(),
-        }
-    }
-
-    /// Converts each step of a path.
-    pub(crate) fn path(self, steps: &[String]) -> Vec<String> {
-        let steps = Vec::from_iter(steps.iter().map(String::as_str));
-        steps.iter().enumerate().map(|(depth, step)| self.key(&steps[..depth], step)).collect()
-    }
-
-    /// Converts `node`, which is at `path` in its document, and everything below it.
-    ///
-    /// # Errors
-    /// A table has both spellings of one name.
-    pub(crate) fn tree(self, node: Node, path: &[&str]) -> Result<Node, SpannedError> {
-        let value = match node.value {
-            Value::Text(text) => Value::Text(match path {
-                ["fault", _, field] => self.fault_value(field, &text).into(),
-                ["config" | "override", _, "profile"] => self.name("profiles", &text).into(),
-                _ => text,
-            }),
-            Value::List(items) => {
-                let path = [path, &["0"]].concat(); // no rule depends on the index
-                let items = items.into_iter().map(|item| self.tree(item, &path));
-                Value::List(items.collect::<Result<_, _>>()?)
-            }
-            Value::Table(table) => Value::Table(self.table(table, path)?),
-            scalar @ (Value::Number(_) | Value::Flag(_)) => scalar,
-        };
-        Ok(Node { place: node.place, value })
-    }
-
-    /// Converts the value of a fault's field.
-    fn fault_value<'a>(self, field: &str, value: &'a str) -> &'a str {
-        value_topic(field).map_or(value, |topic| self.name(topic, value))
-    }
-
-    fn table(self, table: Table, path: &[&str]) -> Result<Table, SpannedError> {
-        let mut converted = Table::new();
-        for (name, mut entry) in table {
-            let place = entry.place;
-            entry.node = self.tree(entry.node, &[path, &[&name]].concat())?;
-            if let Some(other) = converted.insert(self.key(path, &name), entry) {
-                let [old, new] = [Spelling::Internal, Spelling::Standard]
-                    .map(|spelling| shortened(&spelling.key(path, &name)));
-                let message = format!("both \"{new}\" and its old name \"{old}\" are set");
-                let error = SpannedError::at(place.max(other.place), message);
-                return Err(error.hint(format!("remove \"{old}\"")));
-            }
-        }
-        Ok(converted)
-    }
-}
-
-/// The alias topic of a fault field's values.
-pub(crate) fn value_topic(field: &str) -> Option<&'static str> {
-    match field {
-        "kind" => Some("faults"),
-        "command" => Some("commands"),
-        "key" => Some("keys"),
-        _ => None,
-    }
+    Ok(converted)
 }
 
 /// Formats an error in a prices or hazards file. Serde would offer the old names as well, and
@@ -138,4 +67,25 @@ fn with_standard_names(topic: &str, error: &toml::de::Error, text: &str) -> Stri
     let is_standard =
         |name: &&str| in_topic(topic).all(|alias| alias.old != name.trim_matches('`'));
     text.replace(names, &Vec::from_iter(names.split(", ").filter(is_standard)).join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::assumptions::hazards::{HAZARDS, Hazard};
+    use crate::assumptions::prices::{PRICES, Prices};
+
+    #[test]
+    fn prices_and_hazards_accept_every_old_name() {
+        let with_old_names = |topic, template: &str| {
+            in_topic(topic).fold(template.to_string(), |text, alias| {
+                assert!(text.contains(alias.new), "{alias:?}");
+                text.replace(alias.new, alias.old)
+            })
+        };
+        let prices = |text: &str| format!("{:?}", Prices::read(text).unwrap());
+        assert_eq!(prices(&with_old_names("prices", PRICES)), prices(PRICES));
+        let hazards = |text: &str| format!("{:?}", Hazard::read(text).unwrap());
+        assert_eq!(hazards(&with_old_names("hazards", HAZARDS)), hazards(HAZARDS));
+    }
 }

@@ -42,6 +42,33 @@ pub struct Entry {
 }
 
 impl Node {
+    /// Converts a generated document, all of whose values get one position.
+    pub fn of_table(table: &dyn toml_edit::TableLike, place: SourcePos) -> Node {
+        let entries = table.iter().filter_map(|(name, item)| {
+            let value = item.clone().into_value().ok()?;
+            Some((name.to_string(), Entry { place, node: Node::of_value(&value, place) }))
+        });
+        Node { place, value: Value::Table(entries.collect()) }
+    }
+
+    /// Converts a generated value.
+    pub fn of_value(value: &toml_edit::Value, place: SourcePos) -> Node {
+        use toml_edit::Value as Toml;
+        let value = match value {
+            Toml::String(text) => Value::Text(text.value().clone()),
+            Toml::Integer(number) => Value::Number(number.value().to_string()),
+            // A scenario's hash covers a number as it is written.
+            Toml::Float(number) => Value::Number(number.display_repr().into_owned()),
+            Toml::Boolean(flag) => Value::Flag(*flag.value()),
+            Toml::Datetime(time) => Value::Text(time.value().to_string()),
+            Toml::Array(items) => {
+                Value::List(items.iter().map(|item| Node::of_value(item, place)).collect())
+            }
+            Toml::InlineTable(table) => return Node::of_table(table, place),
+        };
+        Node { place, value }
+    }
+
     /// What kind of value it is, for messages.
     pub fn kind(&self) -> &'static str {
         match self.value {

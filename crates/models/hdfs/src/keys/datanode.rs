@@ -196,7 +196,7 @@ key_table! {
     /// Number of DataNodes in a rack that one simulated process represents. They fail and recover
     /// together.
     HADR_DATANODE_STANDS_FOR: u64 {
-        name: "hadr.datanode.stands-for",
+        name: "hadr.datanode.nodes-per-process",
         unit: Plain,
         default: &[(HADOOP_3_4, 1)],
         sweep: (1, 1_000),
@@ -214,7 +214,7 @@ key_table! {
     /// Mean delay before a DataNode reports a received block (milliseconds). A faster writer must
     /// retry closing its file. A value of 1.15 ms fits hosts whose processors are busy.
     HADR_DATANODE_REPORT_WAKE: SimDuration {
-        name: "hadr.datanode.report-wake",
+        name: "hadr.datanode.incremental-report-delay",
         unit: Millis,
         default: &[(HADOOP_3_4, SimDuration::from_micros(300))],
         sweep: (ms(0), ms(100)),

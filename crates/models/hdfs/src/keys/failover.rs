@@ -191,7 +191,7 @@ key_table! {
     /// Run time of a fencing command, locally or over SSH (milliseconds). The median of 40
     /// measurements was 21 ms.
     HADR_FENCING_COMMAND_SPAN: SimDuration {
-        name: "hadr.fencing.command.span.ms",
+        name: "hadr.fencing.command.duration.ms",
         unit: Millis,
         default: &[(HADOOP_3_4, ms(21))],
         sweep: (ms(5), ms(1_000)),

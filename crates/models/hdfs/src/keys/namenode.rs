@@ -389,7 +389,7 @@ key_table! {
     }
     /// Simulates a NameNode HTTP address that points to another host, where no server listens.
     HADR_NAMENODE_HTTP_ELSEWHERE: bool {
-        name: "hadr.namenode.http-elsewhere",
+        name: "hadr.namenode.wrong-http-address",
         unit: Plain,
         default: &[(HADOOP_3_4, false)],
         sweep: (false, true),

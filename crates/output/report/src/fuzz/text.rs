@@ -6,7 +6,6 @@ use std::fmt::Write;
 use hadr_campaign::control::Coincidence;
 use hadr_campaign::fuzz::FuzzReport;
 use hadr_runner::coverage::FaultPhase;
-use hadr_scenario::aliases::standard_name;
 use hadr_text::{plural, rounded};
 
 use crate::format::labels::display_label;
@@ -32,7 +31,8 @@ pub fn table(campaign: &FuzzReport) -> String {
     phases.extend(named.into_iter().filter(|phase| !["first", "before any"].contains(phase)));
     let kinds: BTreeSet<&str> =
         cells.keys().map(|(kind, _)| *kind).chain(campaign.missed.keys().copied()).collect();
-    let width = kinds.iter().map(|kind| standard_name("faults", kind).len()).fold(12, usize::max);
+    let width =
+        kinds.iter().map(|kind| hadr_faults::Kind::name_of(kind).len()).fold(12, usize::max);
     let headings = Vec::from_iter(phases.iter().map(|phase| match *phase {
         "first" => "first fault".into(),
         "before any" => "no phase".into(),
@@ -44,7 +44,7 @@ pub fn table(campaign: &FuzzReport) -> String {
     }
     out.push_str("  not injected\n");
     for kind in kinds {
-        let _ = write!(out, "{:<width$}", standard_name("faults", kind));
+        let _ = write!(out, "{:<width$}", hadr_faults::Kind::name_of(kind));
         for (phase, heading) in phases.iter().zip(&headings) {
             let count = cells.get(&(kind, phase)).copied().unwrap_or_default();
             let _ = write!(out, "  {count:>width$}", width = heading.len().max(7));

@@ -6,7 +6,6 @@
 use hadr_core::engine::time::SimTime;
 use hadr_runner::record::{Record, ServiceRecord};
 use hadr_runner::trace::{Message, PathSegment, RequestResult, State, Trace};
-use hadr_scenario::aliases::standard_name;
 use plotters::style::{RGBColor, WHITE};
 
 use super::canvas::{
@@ -198,7 +197,7 @@ impl Diagram<'_, '_> {
             }
             self.canvas.line((ends.0, y), (ends.0, bottom), (BAD, 1))?;
             self.canvas.fill((ends.0, y - HALF), (ends.1.max(ends.0 + 2), y + HALF), BAD)?;
-            let text = format!("{} {}", standard_name("faults", &fault.kind), fault.target);
+            let text = format!("{} {}", hadr_faults::Kind::name_of(&fault.kind), fault.target);
             self.label(ends, y, &text, WHITE)?;
             if !fits(ends, &text) {
                 let right = ends.1 + 8 + text_width(&text, 11) < RIGHT;

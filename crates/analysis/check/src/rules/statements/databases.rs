@@ -186,7 +186,7 @@ fn isolated_replicas(
 ) -> Reproduction {
     let replicas = replicated(design).filter(|process| process.name != primary.name);
     let mut faults: Vec<_> =
-        replicas.map(|process| fault("silence", &process.name, "10s", "7s")).collect();
+        replicas.map(|process| fault("isolate", &process.name, "10s", "7s")).collect();
     faults.extend([fault("power-loss", &primary.name, "15s", "never"), promotion(promoted, "18s")]);
     let description = "the primary loses power while the replicas are isolated for 7 s";
     Reproduction::new(description, Workload::Tables, &faults, Symptom::Forgotten)

@@ -125,7 +125,7 @@ pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
     let Some(lost) = lost.filter(|_| 1 < design.of_role("metastore").count()) else {
         return Some(finding);
     };
-    let faults = failure_before_connect("silence", lost, 30);
+    let faults = failure_before_connect("isolate", lost, 30);
     let description = "a Metastore's host is isolated, and clients connect 30 s later";
     let repro = Reproduction::new(
         description,
@@ -173,7 +173,7 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
         found.push(finding);
         return found;
     }
-    let isolated = [fault("silence", "busiest-metastore", "10s", "never")];
+    let isolated = [fault("isolate", "busiest-metastore", "10s", "never")];
     let description = "a Metastore's host is isolated";
     let repro =
         Reproduction::new(description, Workload::Tables, &isolated, Symptom::Trouble(TIMEOUT_MAX));

@@ -238,7 +238,7 @@ fn long_client_timeout(design: &Design<'_>) -> Option<Finding> {
     // LVS or a virtual IP resets only connections that send data, so let the calls block first.
     let isolated = [
         fault("stop", "busiest-metastore", "10s", "never"),
-        fault("silence", "busiest-metastore", "11s", "never"),
+        fault("isolate", "busiest-metastore", "11s", "never"),
     ];
     let description = "a Metastore's host is isolated while calls are in flight";
     let repro = Reproduction::new(
@@ -280,7 +280,7 @@ fn active_not_cached(design: &Design<'_>) -> Option<Finding> {
     let hedges = design.effective_value(metastore, HEDGES).text == "true"
         || design.effective_value(first, PROVIDER).text.ends_with("RequestHedgingProxyProvider");
     (as_user.text == "true" && !hedges).then(|| {
-        let isolated = [fault("silence", &first.name, "10s", "never")];
+        let isolated = [fault("isolate", &first.name, "10s", "never")];
         let description = "a NameNode's host is isolated";
         let repro = Reproduction::new(
             description,

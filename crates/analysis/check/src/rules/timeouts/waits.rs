@@ -175,7 +175,7 @@ impl TimeoutChecker<'_> {
         }
         if rule == &GRACEFUL_LONG {
             // The command counts towards the fencing time.
-            repro = repro.set(hadoop("hadr.fencing.command.span.ms", "1"));
+            repro = repro.set(hadoop("hadr.fencing.command.duration.ms", "1"));
         }
         let repro = repro.with_fix(vec![hadoop(&effective.name, recommended)]);
         Finding { drill: can_fail_over(self.design, self.service).then_some(repro), ..finding }

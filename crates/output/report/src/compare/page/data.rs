@@ -8,7 +8,6 @@ use hadr_campaign::sweep::Axis;
 use hadr_check::{CheckReport, Severity};
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::{Record, TimelineLine, Weight};
-use hadr_scenario::aliases::standard_name;
 use serde_json::{Map, Value, json};
 
 use super::{Screened, Source};
@@ -138,7 +137,7 @@ fn timeline_summary(record: &Record) -> Value {
     let lines: Vec<_> = record.timeline.iter().filter(is_relevant).cloned().collect();
     let faults = record.faults.iter().filter(|fault| injected <= fault.at);
     let injected = faults.filter_map(|fault| {
-        let what = format!("{} {}", standard_name("faults", &fault.kind), fault.target);
+        let what = format!("{} {}", hadr_faults::Kind::name_of(&fault.kind), fault.target);
         Some(json!([us(fault.at?), fault.until.map(us), what]))
     });
     let outages = record.services.iter().map(|service| {

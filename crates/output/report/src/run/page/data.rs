@@ -8,7 +8,6 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::record::{Record, ServiceRecord, TimelineLine, Weight};
 use hadr_runner::trace::{Message, Request, RequestResult, State, Trace};
-use hadr_scenario::aliases::standard_name;
 use serde_json::{Value, json};
 
 use crate::format::decimal::moment;
@@ -90,7 +89,7 @@ fn phase_labels(record: &Record) -> BTreeMap<&str, String> {
 /// Maps each fault kind, as spelled in JSON, to its standard name.
 fn fault_kinds(record: &Record) -> BTreeMap<&str, &str> {
     let kinds = record.faults.iter().map(|fault| fault.kind.as_str());
-    kinds.map(|kind| (kind, standard_name("faults", kind))).collect()
+    kinds.map(|kind| (kind, hadr_faults::Kind::name_of(kind))).collect()
 }
 
 /// Describes impact that the RTO does not show, as worded in the text report.

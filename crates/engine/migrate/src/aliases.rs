@@ -1,15 +1,13 @@
 //! Names of release 0.1.0 and the standard names that replace them.
 //!
-//! Input may use either spelling. Output uses the new one. Registries, document trees and hashes
-//! use the old one, so renaming a key in a file changes no scenario hash or digest.
+//! Input may use either spelling, and is converted to the standard one when it is read.
 
 /// A renamed field, key or value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Alias {
     /// The `hadr list` topic that lists the name, or `fields`, `measures` or `profiles`.
     pub topic: &'static str,
-    /// The deprecated name.
+    /// The name in release 0.1.0.
     pub old: &'static str,
     /// The standard name.
     pub new: &'static str,
@@ -65,47 +63,31 @@ pub const ALIASES: &[Alias] = &[
 ];
 
 /// The aliases of one topic.
-pub(super) fn in_topic(topic: &str) -> impl Iterator<Item = &'static Alias> {
+pub fn in_topic(topic: &str) -> impl Iterator<Item = &'static Alias> {
     ALIASES.iter().filter(move |alias| alias.topic == topic)
 }
 
-/// The spelling to show to users. A name without an alias is returned unchanged.
+/// The spelling of today. A name without an alias is returned unchanged.
 pub fn standard_name<'a>(topic: &str, name: &'a str) -> &'a str {
     in_topic(topic).find(|alias| alias.old == name).map_or(name, |alias| alias.new)
 }
 
-/// The spelling to look up and hash. A name without an alias is returned unchanged.
-pub fn internal_name<'a>(topic: &str, name: &'a str) -> &'a str {
+/// The spelling of release 0.1.0. A name without an alias is returned unchanged.
+pub(crate) fn old_name<'a>(topic: &str, name: &'a str) -> &'a str {
     in_topic(topic).find(|alias| alias.new == name).map_or(name, |alias| alias.old)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::assumptions::hazards::{HAZARDS, Hazard};
-    use crate::assumptions::prices::{PRICES, Prices};
 
     #[test]
     fn both_spellings_convert_in_both_directions() {
         for &Alias { topic, old, new } in ALIASES {
             for name in [old, new] {
-                assert_eq!((internal_name(topic, name), standard_name(topic, name)), (old, new));
+                assert_eq!((old_name(topic, name), standard_name(topic, name)), (old, new));
             }
         }
         assert_eq!(standard_name("keys", "cut"), "cut");
-    }
-
-    #[test]
-    fn prices_and_hazards_accept_every_old_name() {
-        let with_old_names = |topic, template: &str| {
-            in_topic(topic).fold(template.to_string(), |text, alias| {
-                assert!(text.contains(alias.new), "{alias:?}");
-                text.replace(alias.new, alias.old)
-            })
-        };
-        let prices = |text: &str| format!("{:?}", Prices::read(text).unwrap());
-        assert_eq!(prices(&with_old_names("prices", PRICES)), prices(PRICES));
-        let hazards = |text: &str| format!("{:?}", Hazard::read(text).unwrap());
-        assert_eq!(hazards(&with_old_names("hazards", HAZARDS)), hazards(HAZARDS));
     }
 }
