@@ -6,8 +6,8 @@ use std::path::Path;
 use hadr_campaign::fuzz::cause::Cause;
 use hadr_campaign::{Accepted, Share};
 use hadr_runner::{Mechanism, is_known_property};
+use hadr_scenario::FileReader;
 use hadr_scenario::syntax::diagnostic::SourcePos;
-use hadr_scenario::{FileReader, lookalike_error};
 use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;
@@ -77,9 +77,6 @@ fn parse(file: &str, text: &str, scenario: &str) -> Result<Vec<Accepted>, Error>
     };
     let document: Document = toml::from_str(text).map_err(|error| {
         let offset = error.span().map_or(0, |span| span.start);
-        if let Some(cause) = lookalike_error(text, SourcePos { source: 0, offset }) {
-            return bad(offset, &format!("{}; {}", cause.claim, cause.hint.unwrap_or_default()));
-        }
         let hint = "write [[accepted]] entries as `hadr fuzz` prints them";
         bad(offset, &format!("{}; {hint}", error.message()))
     })?;

@@ -38,7 +38,6 @@ pub use reader::upstream_values::{
 pub use releases::later_keys::SettingScope;
 pub use releases::repurposed::{FIRST_MEANING_NOTE, FirstMeaning, first_meaning_name};
 pub use syntax::diagnostic::Diagnostic;
-pub use syntax::lookalikes::lookalike_error;
 pub use syntax::overrides::Override;
 pub use syntax::source::FileReader;
 pub use vocabulary::Vocabulary;

@@ -1,6 +1,7 @@
 //! Writes a document tree as readable TOML, in the field order of the format.
 //!
-//! The `toml` crate's serializer would respell numbers, which changes a scenario's hash.
+//! A number must keep its spelling, which a scenario's hash covers, and a finding's seed may exceed
+//! `i64`. The TOML libraries can write neither, so they only quote the keys and strings.
 
 use super::overlay::{inline, key};
 use super::tree::{Node, Table};

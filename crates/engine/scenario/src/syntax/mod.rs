@@ -4,7 +4,6 @@ pub mod diagnostic;
 mod display;
 pub mod json;
 mod layout;
-pub(super) mod lookalikes;
 pub mod overlay;
 pub mod overrides;
 pub mod plain_text;

@@ -116,12 +116,7 @@ fn changes(prefix: &str, base: &Table, modified: &Table) -> String {
 }
 
 pub(super) fn key(name: &str) -> String {
-    let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-    match !name.is_empty() && name.chars().all(is_bare) {
-        true => name.to_string(),
-        // JSON escapes are valid in TOML and keep the key on one line.
-        false => serde_json::Value::from(name).to_string(),
-    }
+    toml_edit::Key::new(name).to_string()
 }
 
 pub(crate) fn inline(node: &Node) -> String {

@@ -9,7 +9,6 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::diagnostic::{SourcePos, SpannedError};
-use super::lookalikes::lookalike_error;
 
 /// A value and its source position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -196,7 +195,7 @@ pub fn read_toml(source: usize, text: &str) -> Result<Node, SpannedError> {
             let offset = error.span().map_or(0, |span| span.start);
             let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
             let place = SourcePos { source, offset };
-            Err(lookalike_error(text, place).unwrap_or_else(|| SpannedError::at(place, message)))
+            Err(SpannedError::at(place, message))
         }
     }
 }
