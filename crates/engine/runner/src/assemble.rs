@@ -165,7 +165,7 @@ pub(super) fn assemble(
     }
 
     for (host, id) in topology.hosts.iter().zip(&hosts) {
-        if let Some(space) = scenario.disk_space(&host.name) {
+        if let Some(space) = host.disk_space {
             world.limit_disk(*id, space.capacity, space.used);
         }
     }

@@ -8,7 +8,6 @@ use hadr_faults::{Fault, Group, Kind};
 
 use crate::model::Scenario;
 use crate::reader::fields::Fields;
-use crate::recovery::DETECT_CORRUPTION;
 use crate::syntax::diagnostic::SpannedError;
 
 const DEFAULT_DELAY: SimDuration = SimDuration::from_secs(3 * 86_400);
@@ -76,5 +75,5 @@ pub(crate) fn check(
 
 /// The time until corruption is noticed, unless its command gives one.
 pub fn corruption_delay(design: &Scenario) -> SimDuration {
-    design.sizes.get(DETECT_CORRUPTION).copied().map_or(DEFAULT_DELAY, SimDuration::from_nanos)
+    design.stated_recovery.detect_corruption.unwrap_or(DEFAULT_DELAY)
 }

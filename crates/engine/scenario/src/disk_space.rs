@@ -1,56 +1,37 @@
 //! The capacity of each host's disk.
-//!
-//! `Disk` cannot gain fields, so the values are stored in [`Scenario::sizes`].
 
 use std::collections::BTreeMap;
 
 use hadr_core::engine::config::parse_bytes;
 
-use crate::model::{Scenario, Topology};
+use crate::model::Topology;
 use crate::reader::fields::Fields;
 use crate::syntax::diagnostic::{SpannedError, shortened};
 use crate::syntax::tree::Node;
 
 /// The size of a disk, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DiskSpace {
     pub capacity: u64,
     /// Taken by data that is not simulated.
     pub used: u64,
 }
 
-impl Scenario {
-    /// The size of a host's disk, or `None` if it is unlimited.
-    pub fn disk_space(&self, host: &str) -> Option<DiskSpace> {
-        let size = |field| self.sizes.get(&size_name(field, host)).copied();
-        Some(DiskSpace { capacity: size("capacity")?, used: size("used")? })
-    }
-}
-
-fn size_name(field: &str, host: &str) -> String {
-    format!("disk.{field}/{host}")
-}
-
-/// Returns the sizes that `[disk]` and the hosts' own `disk` tables set.
+/// Gives each host the size that `[disk]` or its own `disk` table sets.
 pub(crate) fn read_disk_space(
     root: Fields<'_>,
-    topology: &Topology,
-) -> Result<BTreeMap<String, u64>, SpannedError> {
+    topology: &mut Topology,
+) -> Result<(), SpannedError> {
     let common = read_table(root, None)?;
     let mut declared = BTreeMap::new();
     for host in root.table("topology").map_or(&[][..], |topology| topology.items("host")) {
         let host = Fields(host);
         declared.insert(host.text("name").unwrap_or_default(), read_table(host, common)?);
     }
-    let mut sizes = BTreeMap::new();
-    for host in &topology.hosts {
-        if let Some(space) = declared.get(host.name.as_str()).unwrap_or(&common) {
-            sizes.insert(size_name("capacity", &host.name), space.capacity);
-            sizes.insert(size_name("used", &host.name), space.used);
-        }
+    for host in &mut topology.hosts {
+        host.disk_space = *declared.get(host.name.as_str()).unwrap_or(&common);
     }
-    Ok(sizes)
+    Ok(())
 }
 
 fn read_table(

@@ -8,11 +8,6 @@ use crate::model::Settings;
 /// cluster that the scenario leaves out.
 pub const LIST_KEY: &str = "hadr.ignored-settings";
 
-/// The entry of `Settings::families` that holds the names. No process reads it.
-const LAYER: &str = "ignored";
-/// Distinguishes the names from upstream keys.
-const PREFIX: &str = "hadr.ignored.";
-
 /// Parts of names that concern failure detection, failover, replication or durability.
 const RELATED: &str = "failover failure failed fenc quorum election elect. leader standby observer \
     .ha. .ha$ ^ha. zkfc zookeeper .zk. journal edit checkpoint safemode heartbeat health liveness \
@@ -44,16 +39,14 @@ pub fn is_failover_related(family: &str, key: &str) -> bool {
 impl Settings {
     /// Returns the sorted names of settings that were given, but that no system registers.
     pub fn ignored(&self) -> impl Iterator<Item = &str> {
-        let keys = self.families.get(LAYER).into_iter().flat_map(|layer| layer.keys.keys());
-        keys.filter_map(|key| key.strip_prefix(PREFIX))
+        self.ignored.iter().map(String::as_str)
     }
 
     pub(crate) fn ignore(&mut self, name: &str) {
         // A mistyped line can make the value part of the key.
         let name = name.split('=').next().unwrap_or_default().trim();
         if !name.is_empty() {
-            let layer = self.families.entry(LAYER.to_string()).or_default();
-            layer.keys.insert(format!("{PREFIX}{name}"), String::new());
+            self.ignored.insert(name.to_string());
         }
     }
 }

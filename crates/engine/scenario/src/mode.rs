@@ -1,39 +1,34 @@
-//! The simulation mode of a scenario.
-//!
-//! It is stored in [`Scenario::sizes`] under a name that no file can set, so a scenario is exact
-//! unless a command asks otherwise.
+//! The simulation modes that a command may select. Each changes the histories, and so the hash.
 
 use hadr_core::engine::digest::hash;
 
 use crate::model::Scenario;
 
-const SPARSE: &str = "run.sparse";
-const BACK_OFF: &str = "run.probes-back-off";
-
 impl Scenario {
-    /// Whether idle heartbeats are omitted while the cluster is steady.
-    pub fn is_sparse(&self) -> bool {
-        self.sizes.contains_key(SPARSE)
+    // TEMP: callers read the field.
+    pub const fn is_sparse(&self) -> bool {
+        self.is_sparse
+    }
+    // TEMP: callers read the field.
+    pub const fn do_probes_back_off(&self) -> bool {
+        self.do_probes_back_off
     }
 
-    /// Selects sparse mode. This changes the hash, because it changes the histories.
+    /// Omits idle heartbeats while the cluster is steady.
     pub fn make_sparse(&mut self) {
-        self.select(SPARSE);
-    }
-
-    /// Whether the clients call less often the longer nothing has happened.
-    pub fn do_probes_back_off(&self) -> bool {
-        self.sizes.contains_key(BACK_OFF)
+        if !std::mem::replace(&mut self.is_sparse, true) {
+            self.add_to_hash("run.sparse");
+        }
     }
 
     /// Only for a workload that observes the cluster, not for one that stands for real load.
     pub fn make_probes_back_off(&mut self) {
-        self.select(BACK_OFF);
+        if !std::mem::replace(&mut self.do_probes_back_off, true) {
+            self.add_to_hash("run.probes-back-off");
+        }
     }
 
-    fn select(&mut self, mode: &str) {
-        if self.sizes.insert(mode.to_string(), 1).is_none() {
-            self.hash = hash(format!("{:016x} {mode}", self.hash).as_bytes());
-        }
+    fn add_to_hash(&mut self, mode: &str) {
+        self.hash = hash(format!("{:016x} {mode}", self.hash).as_bytes());
     }
 }

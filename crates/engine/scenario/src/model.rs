@@ -2,13 +2,17 @@
 //!
 //! System-specific names are plain data here; see `vocabulary`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::config::{Config, Profile};
 use hadr_core::engine::random::distributions::Latency;
 use hadr_core::engine::time::SimDuration;
 pub use hadr_core::model::{Arrival, Load};
 use hadr_faults::Fault;
+
+use crate::backup::BackupPolicy;
+use crate::disk_space::DiskSpace;
+use crate::recovery::{DataVolumes, StatedRecovery};
 
 /// The default group (nameservice) of a process.
 pub const DEFAULT_GROUP: &str = "ns1";
@@ -28,6 +32,12 @@ pub struct Scenario {
     pub settings: Settings,
     /// Data sizes by registered name, such as `namespace-files`.
     pub sizes: BTreeMap<String, u64>,
+    /// The `[data]` table.
+    pub data: DataVolumes,
+    /// The `[recovery]` table as written. [`Scenario::recovery`] adds the defaults.
+    pub stated_recovery: StatedRecovery,
+    /// In the order in which they are restored.
+    pub backups: Vec<BackupPolicy>,
     /// Client workloads.
     pub loads: Vec<Load>,
     /// The faults to inject. Empty for a plain architecture.
@@ -38,6 +48,10 @@ pub struct Scenario {
     pub expect: Expect,
     /// Run timing.
     pub run: RunTiming,
+    /// Whether idle heartbeats are omitted. Only a command sets this, never a file.
+    pub is_sparse: bool,
+    /// Whether the clients call less often the longer nothing has happened. Likewise.
+    pub do_probes_back_off: bool,
     /// Names of the known bugs to inject.
     pub plants: Vec<String>,
     /// Present in files written by the fuzzer.
@@ -130,6 +144,8 @@ pub struct Host {
     pub rack: usize,
     /// Its disk, shared by its processes.
     pub disk: Disk,
+    /// The size of that disk, or `None` if it is unlimited.
+    pub disk_space: Option<DiskSpace>,
 }
 
 /// A disk's service times.
@@ -238,6 +254,8 @@ pub struct Settings {
     pub overrides: BTreeMap<String, ConfigLayer>,
     /// Which family a role reads.
     pub family_of_role: BTreeMap<String, String>,
+    /// The names of the settings that were given, but that no system registers.
+    pub(crate) ignored: BTreeSet<String>,
 }
 
 /// One layer of configuration: a profile and explicit values.

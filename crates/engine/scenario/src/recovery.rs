@@ -1,51 +1,12 @@
 //! Data volumes and recovery times, for the parts of a recovery that are computed, not simulated.
-//!
-//! The `[data]` and `[recovery]` tables are stored in [`Scenario::sizes`], under names that no
-//! model reads.
 
 use hadr_core::engine::time::SimDuration;
 
 use crate::assumptions::price_list::LeadTimes;
 use crate::model::Scenario;
 
-pub(crate) const STORED: &str = "data.stored-bytes";
-pub(crate) const WRITTEN: &str = "data.written-bytes-per-day";
-pub(crate) const REPLICATION_RATE: &str = "data.replication-bytes-s";
-pub(crate) const RESTORE_RATE: &str = "data.restore-bytes-s";
-pub(crate) const COPY_RATE: &str = "data.copy-bytes-s";
-pub(crate) const DELETED: &str = "data.deleted-ppb";
-pub(crate) const FAILOVER_CAPACITY: &str = "data.failover-capacity-ppb";
-pub(crate) const RESTART_PROCESS: &str = "recovery.restart-process-ns";
-pub(crate) const REPLACE_RACK: &str = "recovery.replace-rack-ns";
-pub(crate) const REPLACE_HOST: &str = "recovery.replace-host-ns";
-pub(crate) const RESTORE_NAMENODE: &str = "recovery.restore-namenode-ns";
-pub(crate) const REBUILD_SITE: &str = "recovery.rebuild-site-ns";
-pub(crate) const PROVISION: &str = "recovery.provision-ns";
-pub(crate) const COLD_SITE: &str = "recovery.cold-site";
-pub(crate) const OBJECT_STORAGE: &str = "recovery.object-storage";
-pub(crate) const DETECT_CORRUPTION: &str = "recovery.detect-corruption-ns";
-pub(crate) const ALL: [&str; 16] = [
-    STORED,
-    WRITTEN,
-    REPLICATION_RATE,
-    RESTORE_RATE,
-    COPY_RATE,
-    DELETED,
-    FAILOVER_CAPACITY,
-    RESTART_PROCESS,
-    REPLACE_RACK,
-    REPLACE_HOST,
-    RESTORE_NAMENODE,
-    REBUILD_SITE,
-    PROVISION,
-    COLD_SITE,
-    OBJECT_STORAGE,
-    DETECT_CORRUPTION,
-];
-
 /// The `[data]` table. A field is `None` if the scenario does not set it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DataVolumes {
     /// Data in one cluster, before replication. Above zero.
     pub stored_bytes: Option<u64>,
@@ -63,9 +24,22 @@ pub struct DataVolumes {
     pub failover_capacity_ppb: Option<u64>,
 }
 
-/// The `[recovery]` table. The defaults are assumptions.
+/// The `[recovery]` table as written. [`Recovery`] explains the fields.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StatedRecovery {
+    pub restart_process: Option<SimDuration>,
+    pub replace_host: Option<SimDuration>,
+    pub replace_rack: Option<SimDuration>,
+    pub restore_namenode: Option<SimDuration>,
+    pub rebuild_site: Option<SimDuration>,
+    pub provision: Option<SimDuration>,
+    /// Time until corruption is noticed.
+    pub detect_corruption: Option<SimDuration>,
+    pub cold_standby: Option<ColdStandby>,
+}
+
+/// The times of manual recovery. The defaults are assumptions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recovery {
     /// Time until an operator restarts a failed process. Defaults to 30 minutes.
     pub restart_process: SimDuration,
@@ -85,7 +59,6 @@ pub struct Recovery {
 
 /// A site that holds only backups until a disaster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ColdStandby {
     /// Index into the topology's sites.
     pub site: usize,
@@ -97,23 +70,9 @@ pub struct ColdStandby {
 impl Scenario {
     /// Removes the data volumes, recovery times and backups, which change no simulated event.
     pub fn clear_computed_inputs(&mut self) {
-        self.sizes.retain(|name, _| {
-            !ALL.contains(&name.as_str()) && !name.starts_with(crate::backup::PREFIX)
-        });
-    }
-
-    /// The data volumes and bandwidths that the scenario sets.
-    pub fn data_volumes(&self) -> DataVolumes {
-        let size = |name: &str| self.sizes.get(name).copied();
-        DataVolumes {
-            stored_bytes: size(STORED),
-            written_bytes_per_day: size(WRITTEN),
-            replication_bytes_s: size(REPLICATION_RATE),
-            restore_bytes_s: size(RESTORE_RATE),
-            copy_bytes_s: size(COPY_RATE),
-            deleted_ppb: size(DELETED),
-            failover_capacity_ppb: size(FAILOVER_CAPACITY),
-        }
+        self.data = DataVolumes::default();
+        self.stated_recovery = StatedRecovery::default();
+        self.backups.clear();
     }
 
     /// The times of manual recovery, with defaults applied.
@@ -123,18 +82,15 @@ impl Scenario {
 
     /// The times of manual recovery, with the defaults of a prices file.
     pub fn recovery_with(&self, defaults: &LeadTimes) -> Recovery {
-        let size = |name: &str| self.sizes.get(name).copied();
-        let time = |name: &str, default| size(name).map_or(default, SimDuration::from_nanos);
-        let site = size(COLD_SITE).and_then(|site| usize::try_from(site).ok());
-        let object_storage = size(OBJECT_STORAGE) != Some(0);
+        let stated = &self.stated_recovery;
         Recovery {
-            restart_process: time(RESTART_PROCESS, SimDuration::from_secs(30 * 60)),
-            replace_host: time(REPLACE_HOST, defaults.replace_host),
-            replace_rack: time(REPLACE_RACK, defaults.replace_rack),
-            restore_namenode: time(RESTORE_NAMENODE, SimDuration::from_secs(3_600)),
-            rebuild_site: time(REBUILD_SITE, defaults.rebuild_site),
-            provision: time(PROVISION, defaults.provision),
-            cold_standby: site.map(|site| ColdStandby { site, object_storage }),
+            restart_process: stated.restart_process.unwrap_or(SimDuration::from_secs(30 * 60)),
+            replace_host: stated.replace_host.unwrap_or(defaults.replace_host),
+            replace_rack: stated.replace_rack.unwrap_or(defaults.replace_rack),
+            restore_namenode: stated.restore_namenode.unwrap_or(SimDuration::from_secs(3_600)),
+            rebuild_site: stated.rebuild_site.unwrap_or(defaults.rebuild_site),
+            provision: stated.provision.unwrap_or(defaults.provision),
+            cold_standby: stated.cold_standby,
         }
     }
 }

@@ -257,7 +257,7 @@ impl Vocabulary {
 
     /// The `--set` overrides that switch a scenario to patched profiles. Empty if none is needed.
     pub fn patched(&self, scenario: &Scenario) -> Vec<String> {
-        let Settings { families, overrides, family_of_role } = &scenario.settings;
+        let Settings { families, overrides, family_of_role, .. } = &scenario.settings;
         let read = scenario.topology.processes.iter().map(|placed| &placed.built_by);
         let sections = self.sections.iter().filter_map(|section| {
             let is_in_family =

@@ -1,4 +1,4 @@
-//! Reads the `[[backup]]` tables into a scenario's sizes.
+//! Reads the `[[backup]]` tables.
 
 use super::fields::Fields;
 use super::recovery::{TB, read_amount};
@@ -13,18 +13,14 @@ const BACKUPS_MAX: usize = 1_000;
 pub(super) fn read_backups(
     root: Fields<'_>,
     topology: &Topology,
-) -> Result<Vec<(String, u64)>, SpannedError> {
+) -> Result<Vec<BackupPolicy>, SpannedError> {
     let nodes = root.items("backup");
     if let Some(node) = nodes.get(BACKUPS_MAX) {
         let message = format!("a design may have at most {BACKUPS_MAX} backups");
         return Err(SpannedError::at(node.place, message).hint("combine those with one schedule"));
     }
 
-    let mut sizes = Vec::new();
-    for (index, node) in nodes.iter().enumerate() {
-        sizes.extend(read_backup(Fields(node), topology)?.sizes(index));
-    }
-    Ok(sizes)
+    nodes.iter().map(|node| read_backup(Fields(node), topology)).collect()
 }
 
 fn read_backup(fields: Fields<'_>, topology: &Topology) -> Result<BackupPolicy, SpannedError> {
@@ -79,5 +75,7 @@ fn read_systems(
         }
         systems.push(system);
     }
-    Ok(systems)
+    // The order and repeats of the user's list must not affect a result.
+    let known = SYSTEMS.into_iter().map(|(system, _)| system);
+    Ok(known.filter(|system| systems.contains(system)).collect())
 }

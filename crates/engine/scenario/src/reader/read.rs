@@ -16,7 +16,7 @@ use super::fields::Fields;
 use super::metastore_store::{RowStore, read_store, suggest_store};
 use super::plan::PlanReader;
 use super::raw_settings::RawSetting;
-use super::recovery::read_recovery;
+use super::recovery::{read_data, read_recovery};
 use super::request::Request;
 use super::runbook::read_runbook;
 use super::settings::{UnusedKey, read_settings};
@@ -122,7 +122,7 @@ pub(super) fn read_root(
     let run = read_run(fields.table("run"))?;
     let loads = read_loads(fields, run.warm_up, vocabulary, &mut builder)?;
     super::limits::check(fields, &loads, run)?;
-    let topology = builder.finish()?;
+    let mut topology = builder.finish()?;
     if topology.processes.is_empty() {
         let place = fields.node("topology").map_or(root.place, |node| node.place);
         return Err(SpannedError::at(place, "the topology has no processes").hint(
@@ -143,16 +143,18 @@ pub(super) fn read_root(
         .table("expect")
         .map_or(Ok(Expect::default()), |fields| read_expect(fields, &topology, vocabulary))?;
     let bugs = fields.items("inject_bugs").iter().filter_map(Node::text).map(str::to_string);
-    let mut sizes = read_sizes(fields, vocabulary);
-    sizes.extend(read_recovery(fields, &topology)?);
-    sizes.extend(read_backups(fields, &topology)?);
-    sizes.extend(read_disk_space(fields, &topology)?);
+    read_disk_space(fields, &mut topology)?;
     let mut scenario = Scenario {
         name,
         about,
         hash: redacted_hash(root, vocabulary),
         settings,
-        sizes,
+        sizes: read_sizes(fields, vocabulary),
+        data: read_data(fields)?,
+        stated_recovery: read_recovery(fields, &topology)?,
+        backups: read_backups(fields, &topology)?,
+        is_sparse: false,
+        do_probes_back_off: false,
         loads,
         faults,
         objectives,

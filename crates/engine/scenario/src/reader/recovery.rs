@@ -1,14 +1,8 @@
-//! Reads the `[data]` and `[recovery]` tables into a scenario's sizes.
-
-use std::collections::BTreeMap;
+//! Reads the `[data]` and `[recovery]` tables.
 
 use super::fields::Fields;
 use crate::model::{ProcessSpec, Topology};
-use crate::recovery::{
-    COLD_SITE, COPY_RATE, DELETED, DETECT_CORRUPTION, FAILOVER_CAPACITY, OBJECT_STORAGE, PROVISION,
-    REBUILD_SITE, REPLACE_HOST, REPLACE_RACK, REPLICATION_RATE, RESTART_PROCESS, RESTORE_NAMENODE,
-    RESTORE_RATE, STORED, WRITTEN,
-};
+use crate::recovery::{ColdStandby, DataVolumes, StatedRecovery};
 use crate::syntax::diagnostic::{SpannedError, shortened};
 use crate::syntax::tree::Node;
 
@@ -19,43 +13,36 @@ pub(super) const TB: Unit = ("TB", 1_000_000, 1e6);
 const GBIT_S: Unit = ("Gbit/s", 125, 1e6);
 const PERCENT: Unit = ("per cent", 10, 100.0);
 
-/// Returns the sizes that the two tables set.
+pub(super) fn read_data(root: Fields<'_>) -> Result<DataVolumes, SpannedError> {
+    let Some(data) = root.table("data") else { return Ok(DataVolumes::default()) };
+    Ok(DataVolumes {
+        stored_bytes: read_amount(data, "stored_tb", TB, 0.001)?,
+        written_bytes_per_day: read_amount(data, "written_tb_per_day", TB, 0.0)?,
+        replication_bytes_s: read_amount(data, "replication_gbit_s", GBIT_S, 0.001)?,
+        restore_bytes_s: read_amount(data, "restore_gbit_s", GBIT_S, 0.001)?,
+        copy_bytes_s: read_amount(data, "copy_gbit_s", GBIT_S, 0.001)?,
+        deleted_ppb: read_amount(data, "deleted_percent", PERCENT, 0.0)?,
+        failover_capacity_ppb: read_amount(data, "failover_capacity_percent", PERCENT, 0.0)?,
+    })
+}
+
 pub(super) fn read_recovery(
     root: Fields<'_>,
     topology: &Topology,
-) -> Result<BTreeMap<String, u64>, SpannedError> {
-    let mut sizes = BTreeMap::new();
-    for (field, size, unit, least) in [
-        ("stored_tb", STORED, TB, 0.001),
-        ("written_tb_per_day", WRITTEN, TB, 0.0),
-        ("replication_gbit_s", REPLICATION_RATE, GBIT_S, 0.001),
-        ("restore_gbit_s", RESTORE_RATE, GBIT_S, 0.001),
-        ("copy_gbit_s", COPY_RATE, GBIT_S, 0.001),
-        ("deleted_percent", DELETED, PERCENT, 0.0),
-        ("failover_capacity_percent", FAILOVER_CAPACITY, PERCENT, 0.0),
-    ] {
-        let Some(data) = root.table("data") else { break };
-        sizes.extend(read_amount(data, field, unit, least)?.map(|it| (size.to_string(), it)));
-    }
-    let Some(recovery) = root.table("recovery") else { return Ok(sizes) };
-    for (field, size) in [
-        ("restart_process", RESTART_PROCESS),
-        ("replace_host", REPLACE_HOST),
-        ("replace_rack", REPLACE_RACK),
-        ("restore_namenode", RESTORE_NAMENODE),
-        ("rebuild_site", REBUILD_SITE),
-        ("provision", PROVISION),
-        ("detect_corruption", DETECT_CORRUPTION),
-    ] {
-        sizes.extend(recovery.duration(field).map(|time| (size.to_string(), time.as_nanos())));
-    }
-    if let Some(node) = recovery.node("cold_standby") {
-        sizes.extend(cold_site(node, topology)?.map(|site| (COLD_SITE.to_string(), site as u64)));
-    }
-    if let Some(storage) = recovery.text("backup_storage") {
-        sizes.insert(OBJECT_STORAGE.to_string(), u64::from(storage == "object"));
-    }
-    Ok(sizes)
+) -> Result<StatedRecovery, SpannedError> {
+    let Some(recovery) = root.table("recovery") else { return Ok(StatedRecovery::default()) };
+    let site = recovery.node("cold_standby").map(|node| cold_site(node, topology)).transpose()?;
+    let object_storage = recovery.text("backup_storage").is_none_or(|storage| storage == "object");
+    Ok(StatedRecovery {
+        restart_process: recovery.duration("restart_process"),
+        replace_host: recovery.duration("replace_host"),
+        replace_rack: recovery.duration("replace_rack"),
+        restore_namenode: recovery.duration("restore_namenode"),
+        rebuild_site: recovery.duration("rebuild_site"),
+        provision: recovery.duration("provision"),
+        detect_corruption: recovery.duration("detect_corruption"),
+        cold_standby: site.flatten().map(|site| ColdStandby { site, object_storage }),
+    })
 }
 
 /// Reads an amount of at least `least`, if `fields` has it, and returns its stored value.

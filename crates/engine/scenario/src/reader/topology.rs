@@ -323,7 +323,12 @@ impl<'a> TopologyBuilder<'a> {
                 format!("the topology exceeds the limit of {HOSTS_MAX} hosts"),
             ));
         }
-        self.topology.hosts.push(Host { name: name.to_string(), rack, disk: self.disk });
+        self.topology.hosts.push(Host {
+            name: name.to_string(),
+            rack,
+            disk: self.disk,
+            disk_space: None,
+        });
         Ok(self.topology.hosts.len() - 1)
     }
 
