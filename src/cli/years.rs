@@ -198,7 +198,7 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }
-    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, Hazard::parse)?;
+    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
     let exposures = Exposure::of(&design, &hazards).map_err(|reason| bad(&reason))?;
     for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
         print_stderr(&format!(

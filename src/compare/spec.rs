@@ -83,8 +83,8 @@ impl CompareSpec {
 /// Loads a prices file, the built-in `cloud` prices, or the default ones for `None`.
 pub(crate) fn load_prices(name: Option<&str>, registry: &Registry) -> Result<PriceList, Error> {
     let prices = match name {
-        Some("cloud") => read_assumptions(None, CLOUD_PRICES, PriceList::parse)?,
-        file => read_assumptions(file, PRICES, PriceList::parse)?,
+        Some("cloud") => read_assumptions(None, CLOUD_PRICES, PriceList::read)?,
+        file => read_assumptions(file, PRICES, PriceList::read)?,
     };
     if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
         let file = name.unwrap_or("built in");

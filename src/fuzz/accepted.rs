@@ -7,7 +7,6 @@ use hadr_campaign::fuzz::cause::Cause;
 use hadr_campaign::{Accepted, Share};
 use hadr_runner::{Mechanism, is_known_property};
 use hadr_scenario::FileReader;
-use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;

@@ -131,7 +131,7 @@ impl FuzzTarget {
 
         let (Finding { property, seed, .. }, [message, run]) = (finding, description);
         // Different schedules or designs get different files for the same property.
-        let plan = serialize::list(&faults, &self.vocabulary);
+        let (_, plan) = serialize::as_override(&faults, &self.vocabulary).hashed();
         let mut redactor = Redactor::default();
         let shown = Vec::from_iter(sets.iter().map(|set| redactor.set(set)));
         let identity = format!("{} {:?} {seed} {shown:?} {plan}", self.file, self.injected_bugs);

@@ -10,62 +10,62 @@ use hadr_core::history::EventName;
 use hadr_faults::{
     Backup, Device, Direction, End, Fault, Group, Kind, Part, Pick, Reach, Shape, Trigger, When,
 };
-use hadr_migrate::spelling::Spelling;
+use toml_edit::{Array, DocumentMut, InlineTable, Item, Table, Value};
 
+use super::Override;
 use super::model::Finding;
 use super::vocabulary::Vocabulary;
 
-/// Fields in their order, each with its value as TOML.
-type Fields = Vec<(&'static str, String)>;
+/// Fields in their order.
+type Fields = Vec<(&'static str, Value)>;
 
 /// Formats faults as `[[fault]]` tables.
 pub fn tables(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    let table = |fault: &Fault| {
-        let lines = fields(fault, vocabulary, Spelling::Standard)
-            .into_iter()
-            .map(|(name, value)| format!("{name} = {value}\n"));
-        format!("[[fault]]\n{}", lines.collect::<String>())
-    };
-    faults.iter().map(table).collect::<Vec<_>>().join("\n")
+    let tables = faults.iter().map(|fault| Table::from_iter(fields(fault, vocabulary)));
+    let mut document = DocumentMut::new();
+    document.insert("fault", Item::ArrayOfTables(tables.collect()));
+    document.to_string()
 }
 
-/// Formats faults as a `--set fault=` value, with the names of release 0.1.0. A finding's file name
-/// hashes this text, so it must not change.
+/// The override that replaces a scenario's faults.
+pub fn as_override(faults: &[Fault], vocabulary: &Vocabulary) -> Override {
+    let list = faults.iter().map(|fault| InlineTable::from_iter(fields(fault, vocabulary)));
+    Override::new(&["fault"], Array::from_iter(list))
+}
+
+// TEMP: callers use `as_override`.
 pub fn list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    list_in(faults, vocabulary, Spelling::Hashed)
+    as_override(faults, vocabulary).as_str()[6..].to_string()
 }
-
-/// Like [`list`] with standard names, for commands that are shown to users.
+// TEMP: callers use `as_override`.
 pub fn standard_list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    list_in(faults, vocabulary, Spelling::Standard)
-}
-
-fn list_in(faults: &[Fault], vocabulary: &Vocabulary, spelling: Spelling) -> String {
-    let faults = faults.iter().map(|fault| inline(fields(fault, vocabulary, spelling)));
-    format!("[{}]", faults.collect::<Vec<_>>().join(", "))
-}
-
-fn inline(fields: Fields) -> String {
-    let fields = fields.into_iter().map(|(name, value)| format!("{name} = {value}"));
-    format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
+    list(faults, vocabulary)
 }
 
 /// Quotes a string for TOML.
 pub fn text(text: &str) -> String {
-    toml::Value::from(text).to_string()
+    Value::from(text).to_string()
 }
 
 /// Formats a duration exactly, in the largest unit that needs no fraction.
-fn duration(duration: SimDuration) -> String {
+fn exact(duration: SimDuration) -> String {
     let ns = duration.as_nanos();
     let units = [(1_000_000_000, "s"), (1_000_000, "ms"), (1_000, "us"), (1, "ns")];
     let (size, unit) =
         units.into_iter().find(|(size, _)| ns.is_multiple_of(*size)).expect("whole ns");
-    format!("\"{}{unit}\"", ns / size)
+    format!("{}{unit}", ns / size)
 }
 
-fn group(group: &Group, vocabulary: &Vocabulary) -> String {
-    text(&name(group, vocabulary))
+fn duration(duration: SimDuration) -> Value {
+    exact(duration).into()
+}
+
+fn count(count: impl TryInto<i64>) -> Value {
+    count.try_into().unwrap_or(i64::MAX).into()
+}
+
+fn group(group: &Group, vocabulary: &Vocabulary) -> Value {
+    name(group, vocabulary).into()
 }
 
 fn name(group: &Group, vocabulary: &Vocabulary) -> String {
@@ -90,55 +90,50 @@ fn name(group: &Group, vocabulary: &Vocabulary) -> String {
     }
 }
 
-fn groups(all: &[Group], vocabulary: &Vocabulary) -> String {
+fn groups(all: &[Group], vocabulary: &Vocabulary) -> Value {
     match all {
         [one] => group(one, vocabulary),
-        _ => {
-            format!(
-                "[{}]",
-                all.iter().map(|one| group(one, vocabulary)).collect::<Vec<_>>().join(", ")
-            )
-        }
+        _ => all.iter().map(|one| group(one, vocabulary)).collect(),
     }
 }
 
-fn fields(fault: &Fault, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
+fn fields(fault: &Fault, vocabulary: &Vocabulary) -> Fields {
     let mut fields = vec![
-        ("kind", text(spelling.name("faults", fault.kind.name()))),
+        ("kind", Value::from(fault.kind.name())),
         ("target", group(&fault.target.of, vocabulary)),
     ];
     match fault.target.pick {
         Pick::Newest => {}
         Pick::Oldest | Pick::First
             if crate::reader::plan::targets_all_members(&fault.target.of, vocabulary) => {}
-        Pick::Oldest => fields.push(("pick", text("oldest"))),
-        Pick::First => fields.push(("pick", text("first"))),
-        Pick::All => fields.push(("pick", text("all"))),
+        Pick::Oldest => fields.push(("pick", Value::from("oldest"))),
+        Pick::First => fields.push(("pick", Value::from("first"))),
+        Pick::All => fields.push(("pick", Value::from("all"))),
     }
-    fields.extend(kind_fields(&fault.kind, vocabulary, spelling));
+    fields.extend(kind_fields(&fault.kind, vocabulary));
     if fault.when.trigger == Trigger::Clock {
         fields.push(("at", duration(fault.when.after)));
     } else {
-        fields.push(("on", inline(trigger(&fault.when, vocabulary, spelling))));
+        fields.push(("on", Value::from_iter(trigger(&fault.when, vocabulary))));
     }
     if !fault.when.within.is_zero() && !matches!(fault.when.trigger, Trigger::Step { .. }) {
         fields.push(("within", duration(fault.when.within)));
     }
     match &fault.until {
         End::After(after) => fields.push(("for", duration(*after))),
-        End::On(when) => fields.push(("until", inline(trigger(when, vocabulary, spelling)))),
-        End::Never => fields.push(("until", text("never"))),
-        End::Tolerated => fields.push(("until", text("tolerated"))),
+        End::On(when) => fields.push(("until", Value::from_iter(trigger(when, vocabulary)))),
+        End::Never => fields.push(("until", Value::from("never"))),
+        End::Tolerated => fields.push(("until", Value::from("tolerated"))),
         End::Act => {}
     }
     if fault.give_up != SimDuration::from_secs(60) {
-        fields.push((spelling.name("fields", "target_timeout"), duration(fault.give_up)));
+        fields.push(("target_timeout", duration(fault.give_up)));
     }
-    fields.push(("name", text(&fault.name)));
+    fields.push(("name", Value::from(&fault.name)));
     fields
 }
 
-fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
+fn kind_fields(kind: &Kind, vocabulary: &Vocabulary) -> Fields {
     match kind {
         Kind::Cut(reach) => reach_fields(reach, vocabulary),
         Kind::Flap { reach, down, up } => {
@@ -153,7 +148,7 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
         }
         Kind::Partition(shape) => vec![(
             "shape",
-            text(match shape {
+            Value::from(match shape {
                 Shape::One => "one",
                 Shape::Halves => "halves",
                 Shape::Bridge => "bridge",
@@ -166,12 +161,12 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
             fields
         }
         Kind::Intercept { message, part, reach, nth, more, mishap } => {
-            let mut fields = vec![("message", text(message))];
+            let mut fields = vec![("message", Value::from(message))];
             if *part == Part::Reply {
-                fields.push(("part", text("reply")));
+                fields.push(("part", Value::from("reply")));
             }
-            fields.extend(nth.map(|nth| ("nth", nth.to_string())));
-            fields.extend((0 < *more).then(|| ("more", more.to_string())));
+            fields.extend(nth.map(|nth| ("nth", count(nth))));
+            fields.extend((0 < *more).then(|| ("more", count(*more))));
             if let MessageFault::Late(by) = mishap {
                 fields.push(("by", duration(*by)));
             }
@@ -179,30 +174,26 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
             fields
         }
         Kind::Slow { device: Device::Cpu | Device::Disk, times } | Kind::Surge { times } => {
-            vec![("times", times.to_string())]
+            vec![("times", count(*times))]
         }
-        Kind::DiskWipe { files: Some(files) } => vec![("files", text(files))],
-        Kind::DiskCorrupt { records } => vec![("records", records.to_string())],
-        Kind::ClockDrift { ppm } => vec![("ppm", ppm.to_string())],
+        Kind::DiskWipe { files: Some(files) } => vec![("files", Value::from(files))],
+        Kind::DiskCorrupt { records } => vec![("records", count(*records))],
+        Kind::ClockDrift { ppm } => vec![("ppm", count(*ppm))],
         Kind::Restart { down, pause } => {
             vec![("down", duration(*down)), ("pause", duration(*pause))]
         }
         Kind::ClockJump { by_ns } => {
-            let size = duration(SimDuration::from_nanos(by_ns.unsigned_abs()));
+            let size = exact(SimDuration::from_nanos(by_ns.unsigned_abs()));
             let sign = if *by_ns < 0 { "-" } else { "" };
-            vec![("by", format!("\"{sign}{}", &size[1..]))]
+            vec![("by", format!("{sign}{size}").into())]
         }
         Kind::DnsMissing => Vec::new(),
         Kind::Admin { command, arguments } => {
-            let arguments: Vec<String> = arguments.iter().map(|word| text(word)).collect();
-            vec![
-                ("command", text(spelling.name("commands", command))),
-                ("arguments", format!("[{}]", arguments.join(", "))),
-            ]
+            vec![("command", Value::from(command)), ("arguments", arguments.iter().collect())]
         }
         Kind::Typo { key, value } => {
             let value = crate::redact::redact_setting(key, value);
-            vec![("key", text(spelling.name("keys", key))), ("value", text(&value))]
+            vec![("key", Value::from(key)), ("value", Value::from(&value))]
         }
         Kind::Restore(Backup::Of(from)) => vec![("from", group(from, vocabulary))],
         Kind::Restore(Backup::Taken(at)) => vec![("taken", duration(*at))],
@@ -221,13 +212,17 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
 }
 
 fn impairment_fields(by: &Impairment) -> Fields {
-    let share = |ppm: u32| vec![("share", format!("{}.{:06}", ppm / 1_000_000, ppm % 1_000_000))];
+    // Six decimals are exact, whereas a float would have to be rounded again when it is read.
+    let share = |ppm: u32| {
+        let decimal = format!("{}.{:06}", ppm / 1_000_000, ppm % 1_000_000);
+        vec![("share", decimal.parse().expect("a decimal is valid TOML"))]
+    };
     match by {
         Impairment::Loss { ppm } | Impairment::Duplication { ppm } => share(*ppm),
         Impairment::Delay { by, jitter } => {
             vec![("by", duration(*by)), ("jitter", duration(*jitter))]
         }
-        Impairment::Narrow { bytes_s } => vec![("bandwidth", bytes_s.to_string())],
+        Impairment::Narrow { bytes_s } => vec![("bandwidth", count(*bytes_s))],
     }
 }
 
@@ -241,36 +236,38 @@ fn reach_fields(reach: &Reach, vocabulary: &Vocabulary) -> Fields {
     }
     match reach.direction {
         Direction::Both => {}
-        Direction::Outgoing => fields.push(("direction", text("outgoing"))),
-        Direction::Incoming => fields.push(("direction", text("incoming"))),
+        Direction::Outgoing => fields.push(("direction", Value::from("outgoing"))),
+        Direction::Incoming => fields.push(("direction", Value::from("incoming"))),
     }
     fields
 }
 
-fn trigger(when: &When, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
+fn trigger(when: &When, vocabulary: &Vocabulary) -> Fields {
     let event_name = |note: &EventName| {
         let names = vocabulary.notes.iter().map(|word| word.name);
         names.into_iter().find(|name| EventName::named(name) == *note).unwrap_or("?")
     };
     let (mut fields, nth, by) = match &when.trigger {
         Trigger::Clock => (Vec::new(), 1, None),
-        Trigger::OthersOver => (vec![("over", text("others"))], 1, None),
-        Trigger::Mark { mark, nth, by } => (vec![("tracepoint", text(mark))], *nth, by.as_ref()),
+        Trigger::OthersOver => (vec![("over", Value::from("others"))], 1, None),
+        Trigger::Mark { mark, nth, by } => {
+            (vec![("tracepoint", Value::from(mark))], *nth, by.as_ref())
+        }
         Trigger::Step { mark, nth, effects } => {
-            (vec![("tracepoint", text(mark)), ("effects", effects.to_string())], *nth, None)
+            (vec![("tracepoint", Value::from(mark)), ("effects", count(*effects))], *nth, None)
         }
         Trigger::RoleClaimed { role, nth, by } => {
-            (vec![("claimed", text(role.name()))], *nth, by.as_ref())
+            (vec![("claimed", Value::from(role.name()))], *nth, by.as_ref())
         }
         Trigger::RoleLost { role, nth, by } => {
-            (vec![("lost", text(role.name()))], *nth, by.as_ref())
+            (vec![("lost", Value::from(role.name()))], *nth, by.as_ref())
         }
         Trigger::Noted { note, nth, by } => {
-            (vec![("event", text(event_name(note)))], *nth, by.as_ref())
+            (vec![("event", Value::from(event_name(note)))], *nth, by.as_ref())
         }
     };
     if nth != 1 {
-        fields.push(("nth", nth.to_string()));
+        fields.push(("nth", count(nth)));
     }
     if let Some(by) = by {
         fields.push(("by", group(by, vocabulary)));
@@ -284,7 +281,7 @@ fn trigger(when: &When, vocabulary: &Vocabulary, spelling: Spelling) -> Fields {
     if !when.after.is_zero() {
         fields.push(("after", duration(when.after)));
     }
-    fields.into_iter().map(|(name, value)| (spelling.name("fields", name), value)).collect()
+    fields
 }
 
 /// The contents of a finding file.

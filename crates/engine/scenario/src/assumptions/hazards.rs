@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer};
 
 use crate::model::{ProcessSpec, Scenario};
 use crate::syntax::diagnostic::SpannedError;
-use crate::syntax::spelling::{serde_error, spanned_serde_error};
+use crate::syntax::spelling::read_assumptions;
 
 /// The default hazards, as TOML.
 pub const HAZARDS: &str = include_str!("hazards.toml");
@@ -33,7 +33,7 @@ struct File {
 pub struct Hazard {
     /// The label in report tables.
     pub name: String,
-    #[serde(rename = "scope", alias = "of")]
+    #[serde(rename = "scope")]
     of: HazardScope,
     kind: HazardKind,
     /// Mean time from the repair of a failure domain to its next failure.
@@ -60,7 +60,7 @@ enum HazardScope {
 #[serde(rename_all = "kebab-case")]
 enum HazardKind {
     PowerLoss,
-    #[serde(rename = "network-partition", alias = "cut")]
+    #[serde(rename = "network-partition")]
     Cut,
 }
 
@@ -86,18 +86,12 @@ pub struct Place {
 }
 
 impl Hazard {
-    pub fn parse(text: &str) -> Result<Vec<Hazard>, SpannedError> {
-        let file = toml::from_str::<File>(text);
-        Ok(file.map_err(|error| spanned_serde_error("hazards", &error))?.hazard)
-    }
-
     /// Parses a hazards file.
     ///
     /// # Errors
-    /// Returns a message with the line number if the file is invalid.
-    pub fn read(text: &str) -> Result<Vec<Hazard>, String> {
-        let file = toml::from_str::<File>(text);
-        Ok(file.map_err(|error| serde_error("hazards", &error))?.hazard)
+    /// Fails, with a position in source 0, if the file is invalid.
+    pub fn read(text: &str) -> Result<Vec<Hazard>, SpannedError> {
+        read_assumptions("hazards", text).map(|file: File| file.hazard)
     }
 
     /// The kind of fault to inject.

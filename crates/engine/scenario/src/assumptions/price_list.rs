@@ -6,8 +6,10 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
 use crate::syntax::diagnostic::SpannedError;
-use crate::syntax::spelling::{serde_error, spanned_serde_error};
+use crate::syntax::spelling::read_assumptions;
 
+/// The default prices, as TOML.
+pub const PRICES: &str = include_str!("prices.toml");
 /// Prices for a public cloud, as TOML.
 pub const CLOUD_PRICES: &str = include_str!("cloud-prices.toml");
 
@@ -16,7 +18,6 @@ const MONEY_MAX: u32 = u32::MAX;
 /// Cost assumptions. Amounts are annual unless their name says otherwise.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct PriceList {
     pub currency: String,
     pub data: Data,
@@ -27,9 +28,8 @@ pub struct PriceList {
     pub tablet_server: Server,
     /// Servers that store no data.
     pub master_server: Server,
-    #[serde(default, alias = "people")]
+    #[serde(default)]
     pub staff: Staff,
-    #[serde(alias = "place")]
     pub facilities: Facilities,
     #[serde(default)]
     pub standby: Standby,
@@ -41,7 +41,6 @@ pub struct PriceList {
 /// The volumes and bandwidths of designs that do not set their own.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Data {
     #[serde(deserialize_with = "positive")]
     pub stored_tb: f64,
@@ -49,7 +48,7 @@ pub struct Data {
     pub replicas: f64,
     #[serde(default)]
     pub replicas_key: String,
-    #[serde(alias = "written_tb_a_day", deserialize_with = "within::<_, 0, 100_000>")]
+    #[serde(deserialize_with = "within::<_, 0, 100_000>")]
     pub written_tb_per_day: f64,
     #[serde(default, deserialize_with = "positive")]
     pub replication_gbit_s: Option<f64>,
@@ -66,7 +65,6 @@ pub struct Data {
 /// How long hardware takes to obtain, for designs whose `[recovery]` does not say.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct LeadTimes {
     #[serde(deserialize_with = "duration")]
     pub provision: SimDuration,
@@ -93,12 +91,11 @@ impl Default for LeadTimes {
 /// One class of server.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Server {
     pub roles: Vec<String>,
-    #[serde(default, alias = "holds_tb", deserialize_with = "positive")]
+    #[serde(default, deserialize_with = "positive")]
     pub capacity_tb: Option<f64>,
-    #[serde(alias = "a_year", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
     pub annual_cost: f64,
     #[serde(deserialize_with = "within::<_, 0, 10_000>")]
     pub watts: f64,
@@ -107,42 +104,39 @@ pub struct Server {
 /// Operations staff, in full-time equivalents.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Staff {
-    #[serde(alias = "a_year", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
     pub annual_cost: f64,
-    #[serde(alias = "for_a_data_centre", deserialize_with = "within::<_, 0, 65_535>")]
+    #[serde(deserialize_with = "within::<_, 0, 65_535>")]
     pub per_data_centre: f64,
-    #[serde(alias = "for_a_cluster", deserialize_with = "within::<_, 0, 65_535>")]
+    #[serde(deserialize_with = "within::<_, 0, 65_535>")]
     pub per_cluster: f64,
     /// To build, test and watch the automation, if site failover is automatic.
     #[serde(default = "automation_staff", deserialize_with = "within::<_, 0, 65_535>")]
     pub automatic_failover: f64,
 }
 
-pub(super) const fn automation_staff() -> f64 {
+const fn automation_staff() -> f64 {
     0.5
 }
 
 /// Sites and network links.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Facilities {
     #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
     pub data_centre: f64,
     #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
     pub witness: f64,
-    #[serde(alias = "metro_line", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
     pub metro_link: f64,
-    #[serde(alias = "gbit_s", deserialize_with = "within::<_, 0, 1_000_000_000>")]
+    #[serde(deserialize_with = "within::<_, 0, 1_000_000_000>")]
     pub wan_per_gbit_s: f64,
 }
 
 /// What a standby costs while it waits.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Standby {
     /// `None` derives the price from that of storage servers, which holds in any currency.
     #[serde(deserialize_with = "optional_money")]
@@ -169,13 +163,12 @@ impl Default for Standby {
 /// Electricity price and emissions.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Energy {
-    #[serde(alias = "mwh", deserialize_with = "within::<_, 0, 1_000_000>")]
+    #[serde(deserialize_with = "within::<_, 0, 1_000_000>")]
     pub price_per_mwh: f64,
     #[serde(deserialize_with = "within::<_, 0, 500>")]
     pub overhead_percent: f64,
-    #[serde(alias = "g_co2_a_kwh", deserialize_with = "within::<_, 0, 10_000>")]
+    #[serde(deserialize_with = "within::<_, 0, 10_000>")]
     pub g_co2_per_kwh: f64,
 }
 
@@ -208,16 +201,12 @@ fn duration<'de, D: Deserializer<'de>>(from: D) -> Result<SimDuration, D::Error>
 }
 
 impl PriceList {
-    pub fn parse(text: &str) -> Result<PriceList, SpannedError> {
-        toml::from_str(text).map_err(|error| spanned_serde_error("prices", &error))
-    }
-
     /// Parses a prices file.
     ///
     /// # Errors
-    /// Returns a message with the line if the TOML is invalid or a value is out of range.
-    pub fn read(text: &str) -> Result<PriceList, String> {
-        toml::from_str(text).map_err(|error| serde_error("prices", &error))
+    /// Fails, with a position in source 0, if the TOML is invalid or a value is out of range.
+    pub fn read(text: &str) -> Result<PriceList, SpannedError> {
+        read_assumptions("prices", text)
     }
 
     /// Every role that has a price.
@@ -229,6 +218,6 @@ impl PriceList {
 
 impl Default for PriceList {
     fn default() -> PriceList {
-        PriceList::read(super::prices::PRICES).expect("the built-in prices are valid")
+        PriceList::read(PRICES).expect("the built-in prices are valid")
     }
 }

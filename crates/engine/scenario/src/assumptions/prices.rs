@@ -1,4 +1,4 @@
-//! The default prices, and the whole-number view of a [`PriceList`] that release 0.1.0 offers.
+//! TEMP: delete. The default prices, and the whole-number view of a [`PriceList`] that release 0.1.0 offers.
 
 use serde::Deserialize;
 
@@ -115,7 +115,7 @@ impl Prices {
     /// # Errors
     /// Returns a message if the TOML is invalid or a value is out of range.
     pub fn read(text: &str) -> Result<Prices, String> {
-        let list = PriceList::read(text)?;
+        let list = PriceList::read(text).map_err(|error| error.claim)?;
         let PriceList { data, staff, facilities, energy, .. } = list;
         let server = |server: price_list::Server| Server {
             roles: server.roles,
@@ -198,7 +198,7 @@ impl From<&Prices> for PriceList {
                 annual_cost: people.a_year.into(),
                 per_data_centre: people.for_a_data_centre.into(),
                 per_cluster: people.for_a_cluster.into(),
-                automatic_failover: price_list::automation_staff(),
+                automatic_failover: 0.5,
             },
             facilities: price_list::Facilities {
                 data_centre: place.data_centre.into(),

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use hadr_migrate::spelling::Spelling;
+
 use super::diagnostic::SourcePos;
 use super::source::{parse_file_override, split_set, steps};
 use super::tree::{Node, Value, read_set_value};
@@ -66,9 +68,39 @@ impl Override {
         parse_file_override(&self.text).filter(|_| self.typed.is_none())
     }
 
+    /// The path and the value as they are hashed into the name of a finding's file, which must be
+    /// the same in every release.
+    pub fn hashed(&self) -> (String, String) {
+        match &self.typed {
+            Some((path, value)) => {
+                let path = Vec::from_iter(path.iter().map(String::as_str));
+                (path_text(&path), hashed_value(value, &path).to_string())
+            }
+            None => {
+                let (path, value) = self.text.split_once('=').unwrap_or_default();
+                (path.to_string(), value.to_string())
+            }
+        }
+    }
+
     /// The argument with which a user's `--set` has the same effect.
     pub fn as_str(&self) -> &str {
         &self.text
+    }
+}
+
+fn hashed_value(value: &toml_edit::Value, path: &[&str]) -> toml_edit::Value {
+    if let Some(text) = value.as_str() {
+        Spelling::Hashed.value(path, text).into()
+    } else if let Some(items) = value.as_array() {
+        items.iter().map(|item| hashed_value(item, &[path, &["0"]].concat())).collect()
+    } else if let Some(table) = value.as_inline_table() {
+        let entry = |(name, value)| {
+            (Spelling::Hashed.key(path, name), hashed_value(value, &[path, &[name]].concat()))
+        };
+        table.iter().map(entry).collect()
+    } else {
+        value.clone()
     }
 }
 

@@ -1,7 +1,9 @@
 //! Respells the names in a document tree. `hadr-migrate` has the rules.
 
-use hadr_migrate::aliases::in_topic;
+use hadr_migrate::aliases::standard_name;
 use hadr_migrate::spelling::Spelling;
+use serde::de::DeserializeOwned;
+use toml::de::{DeTable, DeValue};
 
 use super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::tree::{Node, Table, Value};
@@ -30,50 +32,74 @@ fn respell_table(table: Table, path: &[&str], spelling: Spelling) -> Result<Tabl
         let place = entry.place;
         entry.node = respell(entry.node, &[path, &[&name]].concat(), spelling)?;
         if let Some(other) = converted.insert(spelling.key(path, &name), entry) {
-            let [old, new] = [Spelling::Hashed, Spelling::Standard]
-                .map(|spelling| shortened(&spelling.key(path, &name)));
-            let message = format!("both \"{new}\" and its old name \"{old}\" are set");
-            let error = SpannedError::at(place.max(other.place), message);
-            return Err(error.hint(format!("remove \"{old}\"")));
+            let [old, new] =
+                [Spelling::Hashed, Spelling::Standard].map(|spelling| spelling.key(path, &name));
+            return Err(both_spellings(place.max(other.place), &new, &old));
         }
     }
     Ok(converted)
 }
 
-/// Formats an error in a prices or hazards file. Serde would offer the old names as well, and
-/// would report both spellings in one table as an unexplained duplicate.
-pub(crate) fn serde_error(topic: &str, error: &toml::de::Error) -> String {
-    with_standard_names(topic, error, error.to_string().trim_end())
-}
-
-/// Like [`serde_error`], for a diagnostic. The file must be the first of its sources.
-pub(crate) fn spanned_serde_error(topic: &str, error: &toml::de::Error) -> SpannedError {
-    let place = SourcePos { source: 0, offset: error.span().map_or(0, |span| span.start) };
-    let spanned = SpannedError::at(place, with_standard_names(topic, error, error.message()));
-    match error.message().starts_with("missing field") {
-        true => spanned.hint(format!("add it; `hadr show {topic}` prints a complete file")),
-        false => spanned,
-    }
-}
-
-fn with_standard_names(topic: &str, error: &toml::de::Error, text: &str) -> String {
-    let is_duplicate = |name| error.message() == format!("duplicate field `{name}`");
-    if let Some(alias) = in_topic(topic).find(|alias| is_duplicate(alias.new)) {
-        return format!("{text}: `{0}` is its old name; remove `{0}`", alias.old);
-    }
-    let Some((_, names)) = error.message().rsplit_once("expected one of ") else {
-        return text.to_string();
+/// Reads a file of prices or hazards, whose aliases are those of `topic`. Positions are in source 0.
+pub(crate) fn read_assumptions<T: DeserializeOwned>(
+    topic: &str,
+    text: &str,
+) -> Result<T, SpannedError> {
+    let invalid = |error: toml::de::Error| {
+        let place = SourcePos { source: 0, offset: error.span().map_or(0, |span| span.start) };
+        let spanned = SpannedError::at(place, error.message());
+        match error.message().starts_with("missing field") {
+            true => spanned.hint(format!("add it; `hadr show {topic}` prints a complete file")),
+            false => spanned,
+        }
     };
-    let is_standard =
-        |name: &&str| in_topic(topic).all(|alias| alias.old != name.trim_matches('`'));
-    text.replace(names, &Vec::from_iter(names.split(", ").filter(is_standard)).join(", "))
+    let mut root = DeTable::parse(text).map_err(invalid)?;
+    respell_assumptions(topic, root.get_mut())?;
+    T::deserialize(toml::Deserializer::from(root)).map_err(invalid)
+}
+
+fn respell_assumptions(topic: &str, table: &mut DeTable<'_>) -> Result<(), SpannedError> {
+    for (mut key, mut value) in std::mem::take(table) {
+        match value.get_mut() {
+            DeValue::String(kind) if key.get_ref() == "kind" => {
+                *kind = standard_name(topic, kind).to_string().into();
+            }
+            DeValue::Table(inner) => respell_assumptions(topic, inner)?,
+            DeValue::Array(items) => {
+                for item in items.iter_mut() {
+                    if let DeValue::Table(inner) = item.get_mut() {
+                        respell_assumptions(topic, inner)?;
+                    }
+                }
+            }
+            DeValue::String(_)
+            | DeValue::Integer(_)
+            | DeValue::Float(_)
+            | DeValue::Boolean(_)
+            | DeValue::Datetime(_) => {}
+        }
+        let name = standard_name(topic, key.get_ref()).to_string();
+        let place = SourcePos { source: 0, offset: key.span().start };
+        *key.get_mut() = name.clone().into();
+        if table.insert(key, value).is_some() {
+            return Err(both_spellings(place, &name, Spelling::Hashed.name(topic, &name)));
+        }
+    }
+    Ok(())
+}
+
+fn both_spellings(place: SourcePos, new: &str, old: &str) -> SpannedError {
+    let [new, old] = [new, old].map(shortened);
+    SpannedError::at(place, format!("both \"{new}\" and its old name \"{old}\" are set"))
+        .hint(format!("remove \"{old}\""))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use hadr_migrate::aliases::in_topic;
+
     use crate::assumptions::hazards::{HAZARDS, Hazard};
-    use crate::assumptions::prices::{PRICES, Prices};
+    use crate::assumptions::price_list::{PRICES, PriceList};
 
     #[test]
     fn prices_and_hazards_accept_every_old_name() {
@@ -83,7 +109,7 @@ mod tests {
                 text.replace(alias.new, alias.old)
             })
         };
-        let prices = |text: &str| format!("{:?}", Prices::read(text).unwrap());
+        let prices = |text: &str| format!("{:?}", PriceList::read(text).unwrap());
         assert_eq!(prices(&with_old_names("prices", PRICES)), prices(PRICES));
         let hazards = |text: &str| format!("{:?}", Hazard::read(text).unwrap());
         assert_eq!(hazards(&with_old_names("hazards", HAZARDS)), hazards(HAZARDS));
