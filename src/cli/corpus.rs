@@ -254,8 +254,8 @@ fn replay_finding(
     let (mut unexpected, mut outcome) = match without_untriggered_faults(scenario, &record) {
         None => outcome(finding, &record, scenario),
         Some(rest) => {
-            let list = serialize::standard_list(&rest.faults, &Vocabulary::of(registry));
-            let which = RunSpec { sets: vec![format!("fault={list}")], ..which.clone() };
+            let faults = serialize::as_override(&rest.faults, &Vocabulary::of(registry));
+            let which = RunSpec { sets: vec![faults], ..which.clone() };
             (reduced, rerun) = (rest, which.simulate(registry.clone(), Watch::default())?);
             let (unexpected, outcome) = outcome(finding, &rerun.record, &reduced);
             (unexpected, format!("{outcome} after removing the faults that were never triggered"))

@@ -44,7 +44,7 @@ impl FuzzTarget {
         let Some(list) = fuzzed_runbook(&self.read(&[])?) else { return Ok(()) };
         space.expendable.clear();
 
-        let warm = |sets: &[String]| self.warm(sets, seed);
+        let warm = |sets: &[hadr_scenario::Override]| self.warm(sets, seed);
         let run = || Ok::<_, Error>(CaseRunner::new(&warm).judge(&Case::default()));
         let Some(run) = catch_panic(self.reproduce.clone(), run)? else { return Ok(()) };
         if !run.violations.is_empty() || !spans_of(&run, list).is_empty() {

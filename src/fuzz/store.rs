@@ -23,10 +23,11 @@ pub(crate) use hadr_runner::COMPLETION as COMPLETION_PROPERTY;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::redact::Redactor;
-use hadr_scenario::serialize;
-use hadr_scenario::syntax::overlay::redacted_overlay;
+use hadr_scenario::syntax::overlay::overlay;
+use hadr_scenario::{Override, serialize};
+use toml_edit::Array;
 
-use super::target::FuzzTarget;
+use super::target::{FuzzTarget, HORIZON, no_jitter};
 use crate::files::authorship::Kind;
 use crate::files::stamp::stamped;
 use crate::files::{Disk, write_file};
@@ -79,14 +80,14 @@ impl FuzzTarget {
             reference.patch_known_bugs()?;
         }
         let is_same = reference.sets == self.sets && self.injected_bugs.is_empty();
-        let reference = |sets: &[String]| reference.warm(sets, found.seed);
+        let reference = |sets: &[Override]| reference.warm(sets, found.seed);
         let reference = CaseRunner::new(&reference);
         let passes = |case: &Case| reference.judge(case).map(|run| run.violations.is_empty());
         let original = OnceLock::new();
         let keeps_origin = |case: &Case| {
             is_same || passes(case) == *original.get_or_init(|| passes(&unminimised(&found.plan)))
         };
-        let warm = |sets: &[String]| self.warm(sets, found.seed);
+        let warm = |sets: &[Override]| self.warm(sets, found.seed);
         let shrunk =
             CaseRunner::new(&warm).shrink_cause(found.plan.clone(), cause, &keeps_origin, pool);
         shrunk.map_err(|panicked| self.failure(&panicked))
@@ -125,7 +126,7 @@ impl FuzzTarget {
         description: [&str; 2],
     ) -> Result<PathBuf, Error> {
         let mut sets = self.sets.clone();
-        sets.push("run.jitter=\"0s\"".to_string());
+        sets.push(no_jitter());
         sets.extend(case.sets.iter().cloned());
         let faults = self.full_schedule(&case.plan)?;
 
@@ -133,12 +134,14 @@ impl FuzzTarget {
         // Different schedules or designs get different files for the same property.
         let (_, plan) = serialize::as_override(&faults, &self.vocabulary).hashed();
         let mut redactor = Redactor::default();
-        let shown = Vec::from_iter(sets.iter().map(|set| redactor.set(set)));
+        let hashed = sets.iter().map(Override::hashed);
+        let shown =
+            Vec::from_iter(hashed.map(|(path, value)| redactor.set(&format!("{path}={value}"))));
         let identity = format!("{} {:?} {seed} {shown:?} {plan}", self.file, self.injected_bugs);
         // Keep 40 bits, since a directory may hold thousands of findings.
         let identity = hash(identity.as_bytes()) >> 24;
         let path = self.folder.join(format!("{}-{identity:010x}.toml", property.replace('/', "-")));
-        let is_smaller = case.sets.iter().any(|set| set.starts_with("topology."));
+        let is_smaller = case.sets.iter().any(|set| set.is_within(&["topology"]));
         let smaller = if is_smaller { REDUCED_TOPOLOGY_NOTE } else { "" };
         let about = format!(
             "{property}: {message}\nFound by {run} of: {}\nreproduce: {}{smaller}",
@@ -148,13 +151,14 @@ impl FuzzTarget {
         let has_injected_bugs = !self.injected_bugs.is_empty();
         let design = self.as_written()?;
         if design.plants != self.injected_bugs {
-            let bugs: Vec<_> = self.injected_bugs.iter().map(|bug| serialize::text(bug)).collect();
-            sets.push(format!("plants=[{}]", bugs.join(", ")));
+            sets.push(Override::new(&["inject_bugs"], Array::from_iter(&self.injected_bugs)));
         }
         // Objectives apply to the design's own faults, not to generated ones.
-        sets.extend((!design.objectives.is_empty()).then(|| "objectives=[]".to_string()));
+        sets.extend(
+            (!design.objectives.is_empty()).then(|| Override::new(&["objectives"], Array::new())),
+        );
         let include = include_path(&self.folder, Path::new(&self.file));
-        let head = redacted_overlay((&self.file, &include), &sets, &Disk, &self.vocabulary)?;
+        let head = overlay((&self.file, &include), &sets, &Disk, &self.vocabulary)?;
         let page = serialize::FindingFile {
             about: &about,
             head: &head,
@@ -249,11 +253,12 @@ impl FuzzTarget {
     }
 
     /// A horizon override that ends the run when the fuzzer did.
-    fn horizon_of(&self, case: &Case, seed: u64) -> Option<String> {
-        let warm = |sets: &[String]| self.warm(sets, seed);
+    fn horizon_of(&self, case: &Case, seed: u64) -> Option<Override> {
+        let warm = |sets: &[Override]| self.warm(sets, seed);
         let ended_at = CaseRunner::new(&warm).judge(case)?.ended_at;
         let zero = SimTime::START + self.fault_free(&case.sets).ok()?.run.warm_up;
-        Some(format!("run.horizon=\"{}ms\"", ended_at.since(zero).as_nanos().div_ceil(1_000_000)))
+        let horizon_ms = ended_at.since(zero).as_nanos().div_ceil(1_000_000);
+        Some(Override::new(HORIZON, format!("{horizon_ms}ms")))
     }
 
     /// Writes a case, runs the file, and rewrites it with the results. The digests let a replay

@@ -23,7 +23,7 @@ use hadr_oracle::sometimes::HEALED;
 use hadr_report::fuzz::causes::Acceptance;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::model::Finding;
-use hadr_scenario::{DataDamage, Scenario, Vocabulary};
+use hadr_scenario::{DataDamage, Override, Scenario, Vocabulary};
 use hadr_systems::known_bugs;
 use hadr_systems::simplifications::scripts;
 
@@ -46,7 +46,7 @@ pub(crate) struct TargetSpec<'a> {
 #[derive(Clone)]
 pub(crate) struct FuzzTarget {
     pub(crate) file: String,
-    pub(crate) sets: Vec<String>,
+    pub(crate) sets: Vec<Override>,
     pub(crate) injected_bugs: Vec<String>,
     pub(crate) registry: Arc<Registry>,
     pub(crate) vocabulary: Vocabulary,
@@ -118,7 +118,12 @@ impl SearchOptions<'_> {
 /// A liveness violation shows only after its grace period, up to twenty minutes after the last
 /// heal.
 const HORIZON_MIN: SimDuration = SimDuration::from_secs(1_500);
-const HORIZON: &str = "run.horizon=";
+pub(super) const HORIZON: &[&str] = &["run", "horizon"];
+
+/// A schedule has exact times, so that its saved file repeats the run.
+pub(super) fn no_jitter() -> Override {
+    Override::new(&["run", "jitter"], "0s")
+}
 
 /// The faults of a finding, without those of every run and the fuzzer's supervisor.
 fn generated_faults(finding: &Scenario) -> Vec<Fault> {
@@ -141,7 +146,7 @@ impl FuzzTarget {
         check_bug_names(spec.injected_bugs, &registry)?;
         let mut target = FuzzTarget {
             file: spec.file.to_string(),
-            sets: spec.sets.to_vec(),
+            sets: Override::all_written(spec.sets),
             injected_bugs: spec.injected_bugs.to_vec(),
             vocabulary: Vocabulary::of(&registry),
             registry: Arc::new(registry),
@@ -159,9 +164,11 @@ impl FuzzTarget {
                 target.file
             )));
         }
-        let is_set = target.sets.iter().any(|set| set.starts_with(HORIZON));
+        let is_set = target.sets.iter().any(|set| set.is_within(HORIZON));
         if !is_set && target.read(&[])?.run.horizon < HORIZON_MIN {
-            target.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
+            target
+                .sets
+                .push(Override::new(HORIZON, format!("{}s", HORIZON_MIN.as_millis() / 1_000)));
         }
         Ok(target)
     }
@@ -255,9 +262,9 @@ impl FuzzTarget {
     }
 
     /// Loads the scenario with additional overrides and `run.jitter` set to zero.
-    pub(crate) fn read(&self, sets: &[String]) -> Result<Scenario, Error> {
+    pub(crate) fn read(&self, sets: &[Override]) -> Result<Scenario, Error> {
         let mut all = self.sets.clone();
-        all.push("run.jitter=0s".to_string());
+        all.push(no_jitter());
         all.extend(sets.iter().cloned());
         let scenario = read_scenario(&self.file, &all, &self.vocabulary)?;
         Ok(Scenario { plants: self.injected_bugs.clone(), ..(*scenario).clone() })
@@ -276,7 +283,7 @@ impl FuzzTarget {
     }
 
     /// Loads the scenario, keeping only the faults that set it up or start a fuzzed runbook.
-    pub(crate) fn fault_free(&self, sets: &[String]) -> Result<Arc<Scenario>, Error> {
+    pub(crate) fn fault_free(&self, sets: &[Override]) -> Result<Arc<Scenario>, Error> {
         let mut scenario = self.read(sets)?;
         let kept = scenario.faults.iter().filter(|fault| is_in_every_run(fault, &scenario));
         scenario.faults = kept.cloned().collect();
@@ -317,14 +324,14 @@ impl FuzzTarget {
     /// fast-forwards more than a traced run.
     pub(crate) fn reaches_event_limit(&self, seed: u64) -> Result<bool, Error> {
         let case = Case { sets: Vec::new(), plan: generated_faults(&self.read(&[])?) };
-        let warm = |sets: &[String]| self.warm(sets, seed);
+        let warm = |sets: &[Override]| self.warm(sets, seed);
         catch_panic(self.reproduce.clone(), || {
             Ok(CaseRunner::new(&warm).judge(&case).is_some_and(|run| run.given_up))
         })
     }
 
     /// Returns a warmed-up session, or `None` if the overrides make the scenario invalid.
-    pub(crate) fn warm(&self, sets: &[String], seed: u64) -> Option<Session> {
+    pub(crate) fn warm(&self, sets: &[Override], seed: u64) -> Option<Session> {
         self.warm_scenario(self.fault_free(sets).ok()?, seed)
     }
 

@@ -9,13 +9,14 @@ use hadr_core::engine::time::SimDuration;
 use hadr_faults::draw::{does_permanent_damage, final_supervision};
 use hadr_faults::{Fault, InjectionOutcome, Kind, Trigger, When};
 use hadr_runner::{CheckedRun, Session};
+use hadr_scenario::Override;
 
 use super::fuzz::cause::Cause;
 use super::pool::{Panicked, Pool};
 use super::shrink::{Case, Shrunk, Trials};
 
 /// Builds a warmed-up session with additional overrides. Returns `None` if they are invalid.
-pub type Design<'a> = &'a (dyn Fn(&[String]) -> Option<Session> + Sync);
+pub type Design<'a> = &'a (dyn Fn(&[Override]) -> Option<Session> + Sync);
 
 /// A test of a case.
 pub type Predicate<'a> = &'a (dyn Fn(&Case) -> bool + Sync);
@@ -24,7 +25,7 @@ pub type Predicate<'a> = &'a (dyn Fn(&Case) -> bool + Sync);
 pub struct CaseRunner<'a> {
     design: Design<'a>,
     /// Warmed-up sessions, cached by overrides.
-    warm: Mutex<BTreeMap<Vec<String>, Option<Session>>>,
+    warm: Mutex<BTreeMap<Vec<Override>, Option<Session>>>,
 }
 
 impl<'a> CaseRunner<'a> {
@@ -32,7 +33,7 @@ impl<'a> CaseRunner<'a> {
         CaseRunner { design, warm: Mutex::default() }
     }
 
-    fn warm(&self, sets: &[String]) -> Option<Session> {
+    fn warm(&self, sets: &[Override]) -> Option<Session> {
         let mut warm = self.warm.lock().unwrap_or_else(PoisonError::into_inner);
         warm.entry(sets.to_vec()).or_insert_with(|| (self.design)(sets)).clone()
     }
@@ -122,7 +123,7 @@ impl<'a> CaseRunner<'a> {
                 // A minority must not become a majority, which would make data loss legitimate.
                 // Likewise, the only client that is left may be bound to the lost server.
                 sets.retain(|set| {
-                    !set.starts_with("topology.roles.") && !set.starts_with("workload")
+                    !set.is_within(&["topology", "roles"]) && !set.is_within(&["workload"])
                 });
             }
             // Keep the placement, since newly co-located daemons would fail together.
@@ -132,7 +133,7 @@ impl<'a> CaseRunner<'a> {
             });
             // Reject designs that fail without any fault.
             let mut known = fails_alone.lock().unwrap_or_else(PoisonError::into_inner);
-            let mut fails = |set: &String| {
+            let mut fails = |set: &Override| {
                 let fault_free = Case { plan: Vec::new(), ..case.with(set.clone()) };
                 *known.entry(fault_free.sets.clone()).or_insert_with(|| violates(&fault_free))
             };

@@ -4,22 +4,22 @@
 //! Based on delta debugging (Zeller 2002), DEMi (NSDI'16) and proptest.
 
 use hadr_faults::Fault;
+use hadr_scenario::Override;
 
 use super::pool::{Panicked, Pool};
 
 /// A test case: design overrides and a fault plan.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Case {
-    /// `--set` overrides, as `path=value`.
-    pub sets: Vec<String>,
+    pub sets: Vec<Override>,
     pub plan: Vec<Fault>,
 }
 
 impl Case {
     /// A copy with one override added or replaced.
-    pub(super) fn with(&self, set: String) -> Case {
-        let path = set.split('=').next().unwrap_or_default().to_string() + "=";
-        let kept = self.sets.iter().filter(|old| !old.starts_with(&path)).cloned();
+    pub(super) fn with(&self, set: Override) -> Case {
+        let path = set.path();
+        let kept = self.sets.iter().filter(|old| old.path() != path).cloned();
         Case { sets: kept.chain([set]).collect(), plan: self.plan.clone() }
     }
 }
@@ -29,7 +29,7 @@ pub struct Trials<'a> {
     /// Whether the property is still violated. False if the case cannot be built.
     pub breaks: &'a (dyn Fn(&Case) -> bool + Sync),
     /// Overrides that shrink the design, most aggressive first.
-    pub smaller: &'a (dyn Fn(&Case) -> Vec<String> + Sync),
+    pub smaller: &'a (dyn Fn(&Case) -> Vec<Override> + Sync),
     /// Variants of the plan, each with one timed fault triggered by a tracepoint instead.
     pub moved: &'a (dyn Fn(&Case) -> Vec<Vec<Fault>> + Sync),
     pub pool: &'a Pool<'a>,
@@ -163,10 +163,11 @@ mod tests {
             let name = format!("f{nth}");
             fault(&name, kind, 3_217 + nth * 1_111)
         });
-        let case = Case { sets: vec!["journals=5".to_string()], plan: plan.collect() };
-        let smaller = |case: &Case| match case.sets.contains(&"journals=3".to_string()) {
+        let journals = |count: i64| Override::new(&["journals"], count);
+        let case = Case { sets: vec![journals(5)], plan: plan.collect() };
+        let smaller = |case: &Case| match case.sets.contains(&journals(3)) {
             true => Vec::new(),
-            false => vec!["journals=3".to_string()],
+            false => vec![journals(3)],
         };
         let shrunk = [1, 3].map(|jobs| {
             let pool = Pool::of(NonZeroUsize::new(jobs));
@@ -184,7 +185,7 @@ mod tests {
         });
         assert_eq!(shrunk[0], shrunk[1]);
         let Case { sets, plan } = &shrunk[0].case;
-        assert_eq!(sets, &["journals=3"]);
+        assert_eq!(sets, &[journals(3)]);
         let describe = |fault: &Fault| (fault.kind.id(), fault.when.after.as_millis());
         assert_eq!(plan.iter().map(describe).collect::<Vec<_>>(), [("stop", 0), ("kill", 4_000)]);
         assert_eq!(plan[0].until, End::After(SimDuration::from_millis(2_000)));

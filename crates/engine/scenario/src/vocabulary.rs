@@ -7,6 +7,7 @@ use hadr_core::history::Role;
 use hadr_core::model::{PartSpec, Registry, SelectionRule};
 
 use super::model::{Scenario, Settings};
+use crate::Override;
 
 /// All registered names. Built from a `Registry`.
 #[derive(Clone, Default)]
@@ -255,8 +256,8 @@ impl Vocabulary {
         rows
     }
 
-    /// The `--set` overrides that switch a scenario to patched profiles. Empty if none is needed.
-    pub fn patched(&self, scenario: &Scenario) -> Vec<String> {
+    /// The overrides that switch a scenario to patched profiles. Empty if none is needed.
+    pub fn patched(&self, scenario: &Scenario) -> Vec<Override> {
         let Settings { families, overrides, family_of_role, .. } = &scenario.settings;
         let read = scenario.topology.processes.iter().map(|placed| &placed.built_by);
         let sections = self.sections.iter().filter_map(|section| {
@@ -265,12 +266,12 @@ impl Vocabulary {
             let profile = families.get(section.family).and_then(|layer| layer.profile)?;
             let (_, patched) = section.mended.iter().find(|(release, _)| *release == profile)?;
             let is_read = read.clone().any(is_in_family);
-            is_read.then(|| format!("config.{}.profile={:?}", section.name, patched.0))
+            is_read.then(|| Override::config(section.name, "profile", patched.0))
         });
         let own = overrides.iter().filter_map(|(name, layer)| {
             let mut all = self.sections.iter().flat_map(|section| section.mended);
             let (_, patched) = all.find(|(release, _)| Some(*release) == layer.profile)?;
-            Some(format!("override.{name}.profile={:?}", patched.0))
+            Some(Override::new(&["override", name, "profile"], patched.0))
         });
         sections.chain(own).collect()
     }

@@ -18,7 +18,8 @@ const EXCLUDED: [&str; 3] = ["fault", "expect", "finding"];
 /// Always written, so that a later change to the design's workload does not change the test.
 const ALWAYS_WRITTEN: &str = "workload";
 
-/// Returns TOML equivalent to `file` with `sets` applied, without faults, expectations or finding.
+/// Returns TOML equivalent to `file` with `sets` applied, without faults, expectations, finding or
+/// secrets.
 ///
 /// It includes `file` under the name `include`. If an override removes a key, which an including
 /// file cannot do, it is a full copy instead.
@@ -27,24 +28,11 @@ const ALWAYS_WRITTEN: &str = "workload";
 /// Returns the first error in the file or the overrides.
 pub fn overlay(
     (file, include): (&str, &str),
-    sets: &[String],
-    reader: &dyn FileReader,
-) -> Result<String, Diagnostic> {
-    let read = |sets| read(file, sets, reader, None);
-    Ok(render(include, &read(&[])?, &read(sets)?))
-}
-
-/// Like [`overlay`], but without secrets.
-///
-/// # Errors
-/// Returns the first error in the file or the overrides.
-pub fn redacted_overlay(
-    (file, include): (&str, &str),
-    sets: &[String],
+    sets: &[Override],
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<String, Diagnostic> {
-    let read = |sets| read(file, sets, reader, Some(vocabulary));
+    let read = |sets| read(file, sets, reader, vocabulary);
     let (base, modified) = (read(&[])?, read(sets)?);
     let redact = |mut root: Node| {
         Redactor::default().document(&mut root, vocabulary);
@@ -59,14 +47,13 @@ pub fn redacted_overlay(
 
 fn read(
     file: &str,
-    sets: &[String],
+    sets: &[Override],
     reader: &dyn FileReader,
-    vocabulary: Option<&Vocabulary>,
+    vocabulary: &Vocabulary,
 ) -> Result<Node, Diagnostic> {
     let mut sources = Sources::default();
-    let remover = Remover { vocabulary, kept: None };
-    let root =
-        merge_files(file, &Override::all_written(sets), (reader, remover), &mut sources)?.root;
+    let remover = Remover { vocabulary: Some(vocabulary), kept: None };
+    let root = merge_files(file, sets, (reader, remover), &mut sources)?.root;
     Ok(root)
 }
 
@@ -159,7 +146,13 @@ mod tests {
     /// Returns the overlay after checking that it is equivalent to the design with `sets`.
     fn checked_overlay(sets: &[&str]) -> String {
         let sets: Vec<String> = sets.iter().map(ToString::to_string).collect();
-        let head = overlay(("design.toml", "design.toml"), &sets, &Files(String::new())).unwrap();
+        let head = overlay(
+            ("design.toml", "design.toml"),
+            &Override::all_written(&sets),
+            &Files(String::new()),
+            &Vocabulary::default(),
+        )
+        .unwrap();
         let files = Files(head);
         let tree = |file, sets| read_tree(file, sets, &files, &mut Sources::default()).unwrap();
         assert_eq!(tree("written.toml", &[]).canonical(), tree("design.toml", &sets).canonical());

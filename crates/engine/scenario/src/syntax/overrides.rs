@@ -52,6 +52,11 @@ impl Override {
         }
     }
 
+    /// Whether its path starts with these steps.
+    pub fn is_within(&self, steps: &[&str]) -> bool {
+        self.path().get(..steps.len()).is_some_and(|start| start == steps)
+    }
+
     /// Its value. `None` if the user's text has none.
     pub fn value(&self, source: usize) -> Option<Node> {
         match &self.typed {
