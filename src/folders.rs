@@ -17,7 +17,11 @@ impl FolderReader for Disk {
         if !Path::new(path).is_dir() {
             return Ok(None);
         }
-        let (mut files, mut visited, mut count) = (Vec::new(), BTreeSet::new(), 0);
+        let mut files = Vec::new();
+        let mut visited = BTreeSet::new();
+        let mut count = 0;
+        // The search is breadth-first, so that a folder that several links lead to is listed once,
+        // under its shallowest path. A depth-first walk could name it after a link in a backup.
         let mut pending = VecDeque::from([PathBuf::from(path)]);
         while let Some(next) = pending.pop_front() {
             let name = next.strip_prefix(".").unwrap_or(&next).to_string_lossy().into_owned();

@@ -10,6 +10,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use hadr_runner::run_cache::Key;
+use tempfile::Builder;
+
+use crate::files::write_draft;
 
 const SUFFIX: &str = ".hadr-run";
 const USAGE: &str = "usage.hadr-cache";
@@ -60,12 +63,11 @@ impl CacheFolder {
 
         let mut usage = self.lock(LOCK_ATTEMPTS)?;
         let used = self.reserve(&mut usage, bytes)?;
-        let partial = self.path.join(PARTIAL);
-        let _absent = fs::remove_file(&partial);
-        let written =
-            File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
-        written.and_then(|()| fs::rename(&partial, self.path_of(key))).inspect_err(|error| {
-            let _absent = fs::remove_file(&partial);
+        // A random name would let killed processes leave files that the limit does not count.
+        let _absent = fs::remove_file(self.path.join(PARTIAL));
+        let draft =
+            write_draft(Builder::new().prefix(PARTIAL).rand_bytes(0), &self.path, text.as_bytes());
+        draft.and_then(|draft| Ok(draft.persist(self.path_of(key))?)).inspect_err(|error| {
             if matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded) {
                 // The report may need this disk too.
                 let _ignored = self.evict_to(used.saturating_sub(FULL_DISK_RELEASE_BYTES));

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
+use etcetera::base_strategy::{BaseStrategy, choose_native_strategy};
 use hadr_core::engine::config::parse_bytes;
 use hadr_core::model::Registry;
 use hadr_report::versions::model_versions;
@@ -70,11 +71,8 @@ fn size_limit() -> Result<u64, Failure> {
 
 fn folder() -> Option<PathBuf> {
     let path = |name| var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let absolute = |name| path(name).filter(|path| path.is_absolute());
-    let usual = || match std::env::consts::OS {
-        "windows" => absolute("LOCALAPPDATA"),
-        "macos" => Some(absolute("HOME")?.join("Library/Caches")),
-        _ => Some(absolute("HOME")?.join(".cache")),
-    };
-    path("HADR_CACHE_DIR").or_else(|| Some(absolute("XDG_CACHE_HOME").or_else(usual)?.join("hadr")))
+    // `XDG_CACHE_HOME` also applies on macOS, and to a container's user without a home folder.
+    let xdg = path("XDG_CACHE_HOME").filter(|folder| folder.is_absolute());
+    let caches = xdg.or_else(|| Some(choose_native_strategy().ok()?.cache_dir()));
+    path("HADR_CACHE_DIR").or(caches.map(|caches| caches.join("hadr")))
 }

@@ -25,7 +25,8 @@ pub(crate) fn is_stream(path: &Path) -> bool {
     is_descriptor(path) || path.metadata().is_ok_and(|found| !found.is_file() && !found.is_dir())
 }
 
-/// The canonical form of a path that may not exist yet.
+/// The canonical form of a path that may not exist yet. Links are followed before `..` is applied,
+/// as the kernel does, so cleaning the text of the path would give another file.
 pub(crate) fn resolved(path: &Path) -> PathBuf {
     resolve(&std::path::absolute(path).unwrap_or_else(|_| path.into()), &mut { LINKS_MAX })
 }

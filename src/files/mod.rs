@@ -9,15 +9,15 @@ pub(crate) mod stamp;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::{Read, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use hadr_core::engine::digest::hash;
 use hadr_import::BROKEN_LINK;
 use hadr_scenario::FileReader;
 use hadr_scenario::syntax::plain_text::is_plain;
 use serde_json::Value;
+use tempfile::{Builder, TempPath};
 
 use crate::stored::snapshot::Snapshot;
 use crate::{Error, builtin};
@@ -53,7 +53,7 @@ impl FileReader for Disk {
         }
         let place = snapshot.locate(path);
         let found = place.metadata().map_err(|error| {
-            let is_broken_link = error.kind() == std::io::ErrorKind::NotFound && place.is_symlink();
+            let is_broken_link = error.kind() == io::ErrorKind::NotFound && place.is_symlink();
             if is_broken_link { BROKEN_LINK.to_string() } else { explain_missing(path, &error) }
         })?;
         if found.is_dir() {
@@ -93,7 +93,7 @@ fn read_stream(path: &Path) -> Result<Vec<u8>, String> {
     }
 }
 
-fn explain_missing(path: &str, error: &std::io::Error) -> String {
+fn explain_missing(path: &str, error: &io::Error) -> String {
     let similar = format!("builtin/{}", path.rsplit("scenarios/").next().unwrap_or(path));
     if path.starts_with("builtin/") {
         format!("no such built-in file; {}", builtin::suggestion(path))
@@ -134,7 +134,7 @@ pub(crate) fn write_extended(path: &Path, content: String) -> Result<(), Error> 
     replace(&[(path.to_path_buf(), content)])
 }
 
-fn write_through(path: &Path, content: &[u8]) -> std::io::Result<()> {
+fn write_through(path: &Path, content: &[u8]) -> io::Result<()> {
     match destination::is_descriptor(path) {
         true => File::options().append(true).open(path)?.write_all(content),
         false => std::fs::write(path, content),
@@ -148,30 +148,33 @@ fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
     let (special, plain): (Vec<_>, Vec<_>) = files
         .iter()
         .partition(|(path, _)| path.symlink_metadata().is_ok_and(|metadata| !metadata.is_file()));
-    let temp_path = |path: &Path| {
-        // The name itself may already be as long as the file system allows.
-        let name = hash(path.file_name().unwrap_or_default().as_encoded_bytes());
-        path.with_file_name(format!("{name:016x}.{}.part", std::process::id()))
-    };
-    let write = || {
-        let mut seen = BTreeSet::new();
-        for (path, content) in &plain {
-            path.parent().map_or(Ok(()), make_folder)?;
-            std::fs::write(temp_path(path), content).map_err(|error| Error::write(path, error))?;
-            if !seen.insert(temp_path(path).canonicalize().unwrap_or_else(|_| path.clone())) {
-                return Err(Error::InvalidInput(format!("{}: {SHARED_PATH}", path.display())));
-            }
+
+    // Nothing is replaced until every file is complete. An error drops the drafts, which removes
+    // them.
+    let mut drafts = Vec::new();
+    let mut destinations = BTreeSet::new();
+    for (path, content) in plain {
+        if !destinations.insert(destination::resolved(path)) {
+            return Err(Error::InvalidInput(format!("{}: {SHARED_PATH}", path.display())));
         }
-        for (path, content) in &special {
-            write_through(path, content.as_ref()).map_err(|error| Error::write(path, error))?;
-        }
-        plain.iter().try_for_each(|(path, _)| {
-            std::fs::rename(temp_path(path), path).map_err(|error| Error::write(path, error))
-        })
-    };
-    write().inspect_err(|_| {
-        for (path, _) in &plain {
-            let _ignored = std::fs::remove_file(temp_path(path));
-        }
-    })
+        let folder = path.parent().unwrap_or(path);
+        make_folder(folder)?;
+        let draft = write_draft(Builder::new().suffix(".part"), folder, content.as_ref());
+        drafts.push((path, draft.map_err(|error| Error::write(path, error))?));
+    }
+    for (path, content) in special {
+        write_through(path, content.as_ref()).map_err(|error| Error::write(path, error))?;
+    }
+    for (path, draft) in drafts {
+        draft.persist(path).map_err(|failure| Error::write(path, failure.error))?;
+    }
+    Ok(())
+}
+
+/// Writes a temporary file in `folder`, which is removed unless it is persisted.
+pub(crate) fn write_draft(name: &Builder, folder: &Path, content: &[u8]) -> io::Result<TempPath> {
+    // `Builder::tempfile_in` would make the file private, whatever the umask.
+    let (mut file, path) = name.make_in(folder, |path| File::create_new(path))?.into_parts();
+    file.write_all(content)?;
+    Ok(path)
 }

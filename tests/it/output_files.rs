@@ -102,3 +102,39 @@ fn reports_escape_names_and_describe_rules() {
         assert!(sarif["runs"][0]["tool"]["driver"]["rules"][0][field]["text"].is_string());
     }
 }
+
+/// Runs `hadr` in a shell that `setup` has prepared, and returns its exit status.
+#[cfg(unix)]
+fn run_after(setup: &str, folder: &Folder, line: &str) -> Option<i32> {
+    let mut shell = std::process::Command::new("sh");
+    shell.args(["-c", &format!("{setup}; exec \"$0\" {line}"), env!("CARGO_BIN_EXE_hadr")]);
+    shell.current_dir(folder.path("")).output().unwrap().status.code()
+}
+
+#[cfg(unix)]
+#[test]
+fn permissions_follow_the_umask() {
+    use std::os::unix::fs::PermissionsExt;
+    let folder = Folder::new();
+    assert_eq!(run_after("umask 027", &folder, "init a.toml"), Some(0));
+    assert_eq!(folder.path("a.toml").metadata().unwrap().permissions().mode() & 0o777, 0o640);
+}
+
+/// A limit on the size of files stands in for a full disk.
+#[cfg(unix)]
+#[test]
+fn failed_write_keeps_the_earlier_result_and_leaves_no_draft() {
+    let folder = design_and_disaster();
+    let contents = || {
+        let paths = folder.path("out").read_dir().unwrap().map(|entry| entry.unwrap().path());
+        std::collections::BTreeMap::from_iter(paths.map(|path| {
+            let content = std::fs::read(&path).unwrap();
+            (path, content)
+        }))
+    };
+    folder.expect("run a.toml --out out", 0, "");
+    let earlier = contents();
+    let status = run_after("trap '' XFSZ; ulimit -f 1", &folder, "run a.toml --seed 9 --out out");
+    assert_eq!(status, Some(2));
+    assert!(contents() == earlier);
+}
