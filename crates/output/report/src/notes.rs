@@ -93,7 +93,7 @@ pub(crate) fn screen_with_limit(notes: &Notes, style: NoteStyle, shown_max: usiz
     text
 }
 
-/// Sets `notes`, and the released field `warnings`, which has one entry for each design of a note.
+/// Sets `notes`, and the field `warnings`, which has one entry for each design of a note.
 pub fn write_to(notes: &Notes, document: &mut Value) {
     let mut warnings = Vec::new();
     for Note { kind, designs, disaster, text, .. } in notes.iter().filter(|it| it.kind.is_warning())

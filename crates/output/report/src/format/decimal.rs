@@ -40,17 +40,6 @@ pub fn brief(span: SimDuration) -> String {
     fixed(i128::from(span.as_nanos()), unit, digits)
 }
 
-/// A signed difference for tables.
-pub fn brief_signed(ns: i128) -> String {
-    let text = brief(SimDuration::from_nanos(u64::try_from(ns.abs()).unwrap_or(u64::MAX)));
-    let sign = match ns {
-        _ if text == brief(SimDuration::ZERO) => "",
-        ..0 => "-",
-        0.. => "+",
-    };
-    format!("{sign}{text}")
-}
-
 /// Seconds with three decimals, so that timeline columns line up.
 pub fn thousandths(at: SimTime) -> String {
     fixed(i128::from(at.as_nanos()), 1_000_000, 3)
@@ -109,7 +98,6 @@ mod tests {
             [show(4), show(2_531), show(42_149), show(99_990), show(120_600)],
             ["0.00", "2.53", "42.1", "100.0", "121"]
         );
-        assert_eq!(brief_signed(-1_250_000_000), "-1.25");
     }
 
     #[test]

@@ -58,7 +58,7 @@ impl Naming {
 /// The metrics that an exporter shows.
 ///
 /// Hadoop's `/prom` names a router's counters after the record `router` and their fields, not after
-/// the JMX bean. They appear under both names, because earlier releases wrote only the bean's.
+/// the JMX bean. The manual promises both names.
 fn exported(monitored: &Monitored, naming: Naming) -> Vec<(Metric, &Vec<Series>)> {
     let mut all = Vec::new();
     for (metric, series) in &monitored.metrics {

@@ -23,12 +23,7 @@ const SCRIPTS: &[&str] = &[
     include_str!("page.js"),
 ];
 
-/// Renders the complete HTML file.
-pub fn page(record: &Record, trace: &Trace) -> String {
-    page_with(record, &Notes::default(), trace, None)
-}
-
-/// Like [`page`], with the notes of the run's scenario and charts of its metrics.
+/// Renders the complete HTML file, with the notes of the run's scenario and charts of its metrics.
 pub fn page_with(
     record: &Record,
     notes: &Notes,

@@ -4,7 +4,6 @@ use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_text::{hanging, plural, rounded};
-use hadr_yarn::JOB_TOTALS;
 
 use super::{TextOptions, line, loss_text, merged_outage_note, missing_phases_note};
 use crate::format::columns;
@@ -20,8 +19,6 @@ pub(super) fn write(page: &mut String, record: &Record, options: TextOptions) {
     write_table(page, record, no_loss, options);
     if let Some(jobs) = record.evidence.jobs {
         line(page, &hanging("jobs  ", &jobs::text(jobs)));
-    } else if let Some(totals) = stored_job_totals(record) {
-        line(page, &hanging("jobs  ", totals));
     }
     for finding in deliveries::findings(record) {
         let text = hanging(&format!("{}  ", finding.subject), &finding.text);
@@ -30,16 +27,6 @@ pub(super) fn write(page: &mut String, record: &Record, options: TextOptions) {
     for data in destroyed {
         line(page, &paint.with(Ink::Bad, &hanging("data loss  ", &data.to_string())));
     }
-}
-
-/// A run that an earlier release stored has YARN's job totals only as an event.
-fn stored_job_totals(record: &Record) -> Option<&str> {
-    if record.evidence.named_events.0.is_empty() {
-        // An earlier release stored only the timeline.
-        return record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "));
-    }
-    let message = &record.events_named(JOB_TOTALS.event_name()).last()?.message;
-    Some(message.split_once(": ").map_or(message, |(_subject, totals)| totals))
 }
 
 fn write_table(page: &mut String, record: &Record, no_loss: &str, options: TextOptions) {
