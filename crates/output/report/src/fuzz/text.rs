@@ -8,6 +8,7 @@ use hadr_campaign::fuzz::FuzzReport;
 use hadr_runner::coverage::FaultPhase;
 use hadr_text::{plural, rounded};
 
+use crate::format::columns;
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint};
 
@@ -31,34 +32,25 @@ pub fn table(campaign: &FuzzReport) -> String {
     phases.extend(named.into_iter().filter(|phase| !["first", "before any"].contains(phase)));
     let kinds: BTreeSet<&str> =
         cells.keys().map(|(kind, _)| *kind).chain(campaign.missed.keys().copied()).collect();
-    let width =
-        kinds.iter().map(|kind| hadr_faults::Kind::name_of(kind).len()).fold(12, usize::max);
-    let headings = Vec::from_iter(phases.iter().map(|phase| match *phase {
+    let headings = phases.iter().map(|phase| match *phase {
         "first" => "first fault".into(),
         "before any" => "no phase".into(),
         phase => display_label(phase),
-    }));
-    let mut out = format!("{:<width$}", "fault");
-    for heading in &headings {
-        let _ = write!(out, "  {heading:>7}");
-    }
-    out.push_str("  not injected\n");
-    for kind in kinds {
-        let _ = write!(out, "{:<width$}", hadr_faults::Kind::name_of(kind));
-        for (phase, heading) in phases.iter().zip(&headings) {
-            let count = cells.get(&(kind, phase)).copied().unwrap_or_default();
-            let _ = write!(out, "  {count:>width$}", width = heading.len().max(7));
-        }
-        let skipped = campaign.missed.get(kind).copied().unwrap_or_default();
-        let _ = writeln!(out, "  {skipped:>12}");
-    }
-    out
-}
+    });
 
-/// Renders the full report.
-pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
-    let verdict = if campaign.found.is_empty() { "no violations found\n" } else { "" };
-    statistics(campaign, paint) + verdict
+    // The padding of the headings keeps short tables readable.
+    let mut header = vec![format!("{:<12}", "fault")];
+    header.extend(headings.map(|heading| format!("{heading:>7}")));
+    header.push("not injected".to_owned());
+    let mut rows = vec![header];
+    for kind in kinds {
+        let injected = phases.iter().map(|phase| cells.get(&(kind, phase)));
+        let counts = injected.chain([campaign.missed.get(kind)]);
+        let mut row = vec![hadr_faults::Kind::name_of(kind).to_owned()];
+        row.extend(counts.map(|count| count.unwrap_or(&0).to_string()));
+        rows.push(row);
+    }
+    columns::table_with_numbers(&rows, 1..)
 }
 
 /// Renders the coverage and the violated properties.

@@ -6,8 +6,8 @@ use hadr_campaign::validate::{
 use hadr_runner::Record;
 
 use crate::format::decimal::rounded;
-use crate::format::markdown;
 use crate::format::paint::{Ink, Paint};
+use crate::format::{columns, markdown};
 use crate::plots::validation_stem;
 
 /// A row: quantity, measured value, simulated value, p-value and verdict.
@@ -32,19 +32,11 @@ pub fn text(table: &[Experiment], paint: Paint, reproduce: &str) -> String {
             "  {measured} measured runs, {simulated} simulated{injection_note}\n"
         ));
         let rows = rows(experiment);
-        let heading = HEADING.map(str::to_string);
-        let width = |column: usize| {
-            let cells = rows.iter().map(|(cells, _)| cells).chain([&heading]);
-            cells.map(|cells| cells[column].chars().count()).max().unwrap_or(0)
-        };
-        let widths: [usize; 5] = std::array::from_fn(width);
-        let line = |cells: &Cells| {
-            let padded = cells.iter().zip(widths).map(|(cell, width)| format!("{cell:width$}"));
-            format!("  {}", padded.collect::<Vec<_>>().join("  ").trim_end())
-        };
-        page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line(&heading))));
-        for (cells, verdict) in &rows {
-            page.push_str(&format!("{}\n", paint.with(ink(*verdict), &line(cells))));
+        let mut lines = vec![HEADING.map(str::to_string).to_vec()];
+        lines.extend(rows.iter().map(|(cells, _)| cells.to_vec()));
+        let inks = [Ink::Faint].into_iter().chain(rows.iter().map(|(_, verdict)| ink(*verdict)));
+        for (line, ink) in columns::table(&lines).lines().zip(inks) {
+            page.push_str(&format!("{}\n", paint.with(ink, &format!("  {line}"))));
         }
         page.push('\n');
     }

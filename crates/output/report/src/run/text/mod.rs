@@ -19,6 +19,7 @@ use hadr_systems::notes::Notes;
 use hadr_text::{hanging, plural, rounded};
 
 use super::json::hex;
+use crate::format::columns;
 use crate::format::decimal::{self, thousandths};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
@@ -405,13 +406,15 @@ fn split_brain_text(record: &Record, resource: &ResourceRecord) -> (Ink, Vec<Str
 }
 
 fn message_counts(page: &mut String, rows: &[MessageCountRow], paint: Paint) {
-    let Some(most) = rows.iter().map(|row| row.count).max() else { return };
-    let count = most.to_string().len();
-    let kind = rows.iter().map(|row| row.kind.chars().count()).max().unwrap_or(0);
-    line(page, &format!("\n{}", paint.with(Ink::Strong, "message counts")));
-    for MessageCountRow { kind: name, from, to, count: calls, bytes } in rows {
-        line(page, &format!("  {calls:>count$}  {name:<kind$}  {from} → {to}, {bytes} bytes"));
+    if rows.is_empty() {
+        return;
     }
+    let cells = rows.iter().map(|MessageCountRow { kind, from, to, count, bytes }| {
+        let route = format!("{from} → {to}, {bytes} bytes");
+        vec![String::new(), count.to_string(), kind.to_string(), route]
+    });
+    line(page, &format!("\n{}", paint.with(Ink::Strong, "message counts")));
+    page.push_str(&columns::table_with_numbers(&Vec::from_iter(cells), 1..2));
 }
 
 /// Violations shown per property without `--details`. The JSON lists all of them.
