@@ -54,7 +54,7 @@ fn confirms_a_standby_on_fresh_seeds() {
         [&document["is_firm"], &document["search"]["first_fresh_seed"]],
         [&json!(true), &json!(9)]
     );
-    assert!(folder.read("out.xml").contains("tests=\"1\" failures=\"0\""));
+    assert!(folder.read("out.xml").contains("tests=\"1\" skipped=\"0\" failures=\"0\""));
 
     let events = &document["plan"]["applications"][0];
     assert_eq!([&events["name"], &events["protection"]], ["events", "standby"]);

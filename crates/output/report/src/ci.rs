@@ -4,6 +4,7 @@
 use std::fmt::Write;
 
 use hadr_runner::properties;
+use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 
 use super::format::markdown;
@@ -69,39 +70,28 @@ pub(super) fn for_xml(text: &str) -> String {
     text.replace(is_forbidden, " ")
 }
 
-fn escape(text: &str) -> String {
-    quick_xml::escape::escape(for_xml(text)).into_owned()
-}
-
-/// Renders one JUnit suite with a test case per result.
+/// Renders one JUnit suite with a test case per result. It has no times, so its bytes are
+/// reproducible.
 pub fn junit(all: &[TestResult]) -> String {
-    let failures = all.iter().filter(|result| result.property.is_some()).count();
-    let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    let tests = all.len();
-    let _ = writeln!(out, "<testsuite name=\"hadr\" tests=\"{tests}\" failures=\"{failures}\">");
+    let mut suite = TestSuite::new("hadr");
     for result in all {
-        let (name, file) = (escape(&result.name), escape(&result.file));
-        let _ = write!(out, "  <testcase classname=\"{file}\" name=\"{name}\"");
-        match &result.property {
-            None if result.accepted_property().is_some() => {
-                let reason = escape(&result.claim);
-                let _ = writeln!(out, ">\n    <skipped message=\"{reason}\"/>\n  </testcase>");
+        let mut status = match (&result.property, result.accepted_property()) {
+            (Some(property), _) => {
+                let mut failure = TestCaseStatus::non_success(NonSuccessKind::Failure);
+                failure.set_type(for_xml(property)).set_description(for_xml(&result.reproduce));
+                failure
             }
-            None => out.push_str("/>\n"),
-            Some(property) => {
-                let (kind, claim) = (escape(property), escape(&result.claim));
-                let reproduce = escape(&result.reproduce);
-                let _ = writeln!(out, ">");
-                let _ = writeln!(
-                    out,
-                    "    <failure type=\"{kind}\" message=\"{claim}\">{reproduce}</failure>"
-                );
-                out.push_str("  </testcase>\n");
-            }
-        }
+            (None, Some(_)) => TestCaseStatus::skipped(),
+            (None, None) => TestCaseStatus::success(),
+        };
+        status.set_message(for_xml(&result.claim));
+        let mut case = TestCase::new(for_xml(&result.name), status);
+        case.set_classname(for_xml(&result.file));
+        suite.add_test_case(case);
     }
-    out.push_str("</testsuite>\n");
-    out
+    let mut report = Report::new("hadr");
+    report.add_test_suite(suite);
+    report.to_string().expect("writing to memory cannot fail")
 }
 
 /// Renders one SARIF run with a rule per violated property. Passing results are omitted.
@@ -208,7 +198,7 @@ mod tests {
     fn escapes_messages_in_each_format() {
         let all = [result("a", None), result("b", Some("log/matching"))];
         let junit = junit(&all);
-        assert!(junit.contains("tests=\"2\" failures=\"1\""));
+        assert!(junit.contains("tests=\"2\" skipped=\"0\" failures=\"1\""));
         assert!(junit.contains("message=\"nn1 &amp; nn2 &lt;both&gt; wrote,"));
         let sarif = sarif(&all);
         let results = sarif["runs"][0]["results"].as_array().expect("a list");
@@ -220,6 +210,12 @@ mod tests {
         );
         assert!(lines.contains("wrote,%0A100%25%0Areproduce: hadr"));
         assert_eq!(lines.lines().count(), 1);
+    }
+
+    #[test]
+    fn junit_has_no_character_that_xml_forbids() {
+        let junit = junit(&[result("a\u{1b}[0m\0\u{ffff}\"/>", None)]);
+        assert!(junit.contains("<testcase name=\"a [0m  &quot;/&gt;\" "), "{junit}");
     }
 
     #[test]
