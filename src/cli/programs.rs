@@ -10,7 +10,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 use hadr_core::model::Registry;
 use hadr_core::model::programs::{self, EXTERNAL_ROLE};
 use hadr_external::keys::PROGRAM;
-use hadr_report::command_line::PROGRAM_FLAGS;
+use hadr_report::command_line::{PROGRAM_FLAGS, shell_join};
 use hadr_scenario::Scenario;
 use hadr_scenario::redact::REDACTED;
 
@@ -85,7 +85,7 @@ fn without_secrets(words: &[String]) -> String {
             is_program || word == "-cp" || is_flag(word) || is_files(word) || is_plain();
         if is_harmless { word.as_str() } else { REDACTED }
     });
-    shlex::try_join(shown).unwrap_or_else(|_| REDACTED.to_string())
+    shell_join(shown)
 }
 
 fn bad(reason: &str) -> Failure {

@@ -56,11 +56,12 @@ pub fn quoted(words: &[String]) -> String {
         let values = PROGRAM_FLAGS.get().into_iter().flatten();
         words.extend(values.flat_map(|value| ["--program".to_string(), value.clone()]));
     }
-    let words = words.iter().map(|word| match shlex::try_quote(word) {
-        Ok(quoted) => quoted.into_owned(),
-        Err(_) => format!("{word:?}"),
-    });
-    words.collect::<Vec<_>>().join(" ")
+    shell_join(words.iter().map(String::as_str))
+}
+
+/// Joins words with shell quoting, and redacts nothing.
+pub fn shell_join<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
+    shlex::Quoter::new().allow_nul(true).join(words).expect("only NUL can be refused")
 }
 
 /// Splits a stored command line using shell rules, and drops the programs that it names.
@@ -69,7 +70,8 @@ pub fn unquoted(line: &str) -> Option<Vec<String>> {
 }
 
 fn without_programs(words: &[String]) -> Vec<String> {
-    let (mut kept, mut words) = (Vec::new(), words.iter());
+    let mut kept = Vec::new();
+    let mut words = words.iter();
     while let Some(word) = words.next() {
         if word == "--program" {
             words.next();
