@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use hadr_campaign::compare::{Cell, Plan};
-use hadr_campaign::drill::load_drill_with_notes;
+use hadr_campaign::drill::load_drill;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use hadr_core::model::Registry;
@@ -135,7 +135,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
     let vocabulary = Vocabulary::of(&registry);
     let (mut drills, mut scenarios): (Vec<_>, Vec<Arc<Scenario>>) = (Vec::new(), Vec::new());
     for file in &args.measurements {
-        let drill = load_drill_with_notes(file, &Disk, &vocabulary);
+        let drill = load_drill(file, &Disk, &vocabulary);
         let (drill, notes) =
             drill.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
         for note in notes.iter().filter(|_| !args.output.style.quiet) {

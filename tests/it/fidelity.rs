@@ -108,7 +108,7 @@ fn agree_in(runs: u64, stems: &[&str]) {
         .collect();
     let drills = stems.iter().map(|stem| {
         let file = folder.join(stem).with_extension("jsonl");
-        load_drill(&file.to_string_lossy(), &Disk, &vocabulary).expect("measurements")
+        load_drill(&file.to_string_lossy(), &Disk, &vocabulary).expect("measurements").0
     });
     let cell = |case: &Case| Cell {
         architecture: case.scenario.name.clone(),

@@ -70,23 +70,11 @@ const FIELDS: [&str; 7] =
 /// The prefix of `exited/ROLE` outcomes.
 pub const EXITED: &str = "exited/";
 
-/// Reads a file of measurements.
+/// Reads a file of measurements, and describes the columns and rows that were skipped.
 ///
 /// # Errors
 /// Returns the first error in the file.
 pub fn load_drill(
-    path: &str,
-    reader: &dyn FileReader,
-    vocabulary: &Vocabulary,
-) -> Result<Drill, Diagnostic> {
-    load_drill_with_notes(path, reader, vocabulary).map(|(drill, _)| drill)
-}
-
-/// Like [`load_drill`], but also describes the columns and rows that were skipped.
-///
-/// # Errors
-/// Returns the first error in the file.
-pub fn load_drill_with_notes(
     path: &str,
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
@@ -177,7 +165,8 @@ fn run(
                         SpannedError::unknown(entry.place, "outcome", name, known)
                     })?;
                     let Value::Flag(flag) = entry.node.value else {
-                        return Err(expected("true or false", &entry.node));
+                        let error = expected("true or false", &entry.node);
+                        return Err(error.hint("write one of them, or omit it if it is unknown"));
                     };
                     run.outcomes.insert(name.clone(), flag);
                 }
@@ -230,14 +219,12 @@ fn parse_times(node: &Node) -> Result<Vec<Observation>, SpannedError> {
 }
 
 fn seconds(node: &Node) -> Result<SimDuration, SpannedError> {
-    let is_number = |text: &&str| text.parse::<f64>().is_ok();
-    let unquoted = |text: &str| Node { place: node.place, value: Value::Number(text.to_string()) };
-    let quoted = node.text().filter(is_number).map(unquoted);
-    quoted
-        .as_ref()
-        .unwrap_or(node)
-        .seconds()
-        .ok_or_else(|| expected("seconds, such as 2.5, or \"never\"", node))
+    node.seconds().ok_or_else(|| {
+        expected("seconds, such as 2.5, or \"never\"", node).hint(
+            "write the number without quotes, unit or thousands separator, or omit it if it was \
+             not measured",
+        )
+    })
 }
 
 fn expected(what: &str, node: &Node) -> SpannedError {
@@ -279,7 +266,8 @@ mod tests {
         };
         let (roles, services) = (vec![role], vec![service]);
         let vocabulary = Vocabulary { roles, services, notes, ..Vocabulary::default() };
-        load_drill("d.jsonl", &Text(text), &vocabulary).map_err(|diagnostic| diagnostic.to_string())
+        let loaded = load_drill("d.jsonl", &Text(text), &vocabulary);
+        loaded.map(|(drill, _)| drill).map_err(|diagnostic| diagnostic.to_string())
     }
 
     #[test]

@@ -10,10 +10,10 @@ use hadr_scenario::vocabulary::Vocabulary;
 use super::{EXITED, cells};
 
 /// The last one wins a tie, so that a single column can have decimal commas.
-const DELIMITERS: [u8; 4] = *b"|,;\t";
+const DELIMITERS: [u8; 3] = *b",;\t";
 /// The header may follow a title or comments.
 const HEADER_ROW_MAX: usize = 50;
-/// The label of a row that summarizes the others.
+/// The labels of a row that summarizes the others, and that would otherwise be read as a run.
 const SUMMARIES: [&str; 14] = [
     "total", "totals", "subtotal", "grand", "sum", "average", "avg", "mean", "median", "min",
     "max", "合计", "总计", "平均",
@@ -139,7 +139,7 @@ impl Header {
 
     /// Returns the cells of a row that hold a measurement.
     fn cells<'a>(&'a self, row: &'a StringRecord) -> impl Iterator<Item = (&'a Column, &'a str)> {
-        let known = self.columns.iter().zip(row).filter(|(_, cell)| !cells::is_empty(cell));
+        let known = self.columns.iter().zip(row).filter(|(_, cell)| !cell.is_empty());
         known.filter_map(|(column, cell)| Some((column.as_ref()?, cell)))
     }
 }
@@ -169,7 +169,7 @@ pub(super) fn read_rows(
     }
     let body = || {
         let below = rows(text, header.delimiter).filter(|(offset, _)| header.offset < *offset);
-        below.filter(|(_, row)| *row != header.headings && !row.as_slice().is_empty())
+        below.filter(|(_, row)| !row.as_slice().is_empty())
     };
     if let Some((offset, last)) = body().last()
         && last.as_slice().contains('\n')
@@ -177,12 +177,20 @@ pub(super) fn read_rows(
     {
         return Err(error(offset, "a quotation mark in this row is never closed; close it"));
     }
-    let marks = |row: &StringRecord| header.cells(row).find_map(|it| cells::decimal_mark(it.1));
-    let mark = body().filter(|(_, row)| !is_annotation(row)).find_map(|(_, row)| marks(&row));
-    let mark = mark.unwrap_or(if header.delimiter == b';' { ',' } else { '.' });
-    let (mut runs, mut skipped_rows) = (Vec::new(), Vec::new());
+
+    // The unambiguous numbers, or else the delimiter, decide how a number such as `1,234` is read.
+    let mut marks = BTreeSet::new();
+    for (_, row) in body().filter(|(_, row)| !is_annotation(row)) {
+        marks.extend(header.cells(&row).filter_map(|(_, cell)| cells::decimal_mark(cell)));
+    }
+    if marks.is_empty() {
+        marks.insert(if header.delimiter == b';' { ',' } else { '.' });
+    }
+
+    let mut runs = Vec::new();
+    let mut skipped_rows = Vec::new();
     for (offset, row) in body() {
-        if is_annotation(&row) || header.cells(&row).all(|(_, cell)| cells::is_unit(cell)) {
+        if is_annotation(&row) || header.cells(&row).next().is_none() {
             skipped_rows.push(offset);
             continue;
         }
@@ -190,11 +198,12 @@ pub(super) fn read_rows(
             return Err(error(offset, "this row has more cells than the header")
                 .hint("put values that contain the delimiter in quotation marks"));
         }
-        let (place, mut run) = (SourcePos { source, offset }, Table::new());
+        let place = SourcePos { source, offset };
+        let mut run = Table::new();
         for (column, cell) in header.cells(&row) {
             let value = match column.field {
                 OUTCOMES => cells::flag(cell),
-                _ => cells::time(cell, mark)
+                _ => cells::time(cell, &marks)
                     .map_err(|reason| error(offset, &format!("{:?}: {reason}", shortened(cell))))?,
             };
             column.store(Node { place, value }, &mut run);
@@ -202,7 +211,8 @@ pub(super) fn read_rows(
         runs.push(Node { place, value: Value::Table(run) });
     }
     if let Some(first) = skipped_rows.first() {
-        let (count, line) = (skipped_rows.len(), text[..*first].lines().count() + 1);
+        let count = skipped_rows.len();
+        let line = text[..*first].lines().count() + 1;
         notes.push(format!("skipped rows that are not runs: {count}, the first on line {line}"));
     }
     Ok(runs)

@@ -3,27 +3,22 @@
 /// Enough for a year of drills.
 const FILE_BYTES_MAX: usize = 64 << 20;
 
-/// Decodes UTF-16 or any superset of ASCII. Names and numbers are ASCII, so a legacy code page
-/// affects only text that is skipped.
+/// Decodes UTF-8, or UTF-16 with a byte order mark. Names and numbers are ASCII, so a legacy code
+/// page affects only text that is skipped.
 pub(super) fn decode(bytes: &[u8]) -> Result<String, String> {
     if FILE_BYTES_MAX < bytes.len() {
         return Err(format!("the file has {} bytes; the limit is {FILE_BYTES_MAX}", bytes.len()));
     }
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(&Vec::from_iter(bytes.as_chunks().0.iter().copied().map(unit)))
-    };
-    let text = match bytes {
-        [b'P', b'K', 3, 4, ..] | [0xd0, 0xcf, 0x11, 0xe0, ..] => {
-            return Err("this is a workbook or an archive; save the sheet as CSV".to_string());
-        }
-        [0xff, 0xfe, ..] | [_, 0, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, ..] => utf16(u16::from_be_bytes),
-        _ => String::from_utf8_lossy(bytes).into_owned(),
-    };
+    let (text, ..) = encoding_rs::UTF_8.decode(bytes);
     if text.contains('\0') {
-        return Err("this is not a text file; save the measurements as CSV".to_string());
+        return Err(
+            "this is a workbook, another binary file or UTF-16 without a byte order mark; \
+                    save the measurements as CSV in UTF-8"
+                .to_string(),
+        );
     }
-    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))
+    // Errors count lines by their line feeds.
+    Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 /// Turns an array of objects into a sequence, and `null` into an empty string. Every character
