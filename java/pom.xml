@@ -279,7 +279,7 @@
           <sourceDirectories>
             <directory>src</directory>
             <directory>examples</directory>
-            <directory>../crates/output/report/templates</directory>
+            <directory>../crates/output/deploy/templates</directory>
             <directory>../testbed/drill/workloads</directory>
           </sourceDirectories>
           <consoleOutput>true</consoleOutput>

@@ -159,7 +159,7 @@ impl Planner {
         &self,
         registry: &Registry,
         cache: &RunCache,
-        on_interim: Option<&OnInterim<'_>>,
+        on_interim: Option<&dyn Fn(Option<Outcome>)>,
     ) -> Result<Outcome, Error> {
         self.check_options()?;
         let estate = read_estate(self.path.as_deref(), registry)?;
@@ -168,17 +168,20 @@ impl Planner {
         let environment = Environment { evaluator, files: &Disk };
         let file = self.title();
         let warnings = read_file(self.path.as_deref())?.warnings;
-        let with_warnings = |mut outcome: Outcome| {
+        let with_notes = |mut outcome: Outcome| {
+            let on_names = outcome.shown_plan().map(hadr_deploy::check_given_names).transpose()?;
+            outcome.notes.extend(on_names.flatten());
             let notes = warnings.iter().map(|text| Note::new(NoteKind::AmbiguousInput, text));
             outcome.notes.extend(notes);
-            outcome
+            Ok::<_, PlanError>(outcome)
         };
-        let on_interim =
-            on_interim.map(|report| move |plan: Option<Outcome>| report(plan.map(with_warnings)));
+        let on_interim = on_interim.map(|report| {
+            move |interim: Option<Outcome>| interim.map(with_notes).transpose().map(report)
+        });
         let on_interim = on_interim.as_ref().map(|report| -> &OnInterim<'_> { report });
         let planned =
             hadr_plan::plan_with_interim(&estate, &self.sampling, &environment, on_interim);
-        let outcome = planned.map_err(|error| match error {
+        planned.and_then(with_notes).map_err(|error| match error {
             PlanError::Panic(panicked) => Error::from_panic(&panicked, self.reproduce()),
             PlanError::Estate { line, message } => {
                 Error::InvalidInput(format!("{file}:{line}: {message}"))
@@ -187,8 +190,7 @@ impl Planner {
                 "{file}: a design cannot run with the settings of `config`: {reason}; see `hadr \
                  check`"
             )),
-        })?;
-        Ok(with_warnings(outcome))
+        })
     }
 
     fn check_options(&self) -> Result<(), Error> {

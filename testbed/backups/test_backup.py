@@ -14,7 +14,7 @@ from botocore.exceptions import ClientError
 from moto.server import ThreadedMotoServer
 
 HERE = Path(__file__).parent
-SCRIPTS = HERE / "../../crates/output/report/templates/common/bin"
+SCRIPTS = HERE / "../../crates/output/deploy/templates/common/bin"
 PORT = 5055
 STORE = {
     "AWS_ENDPOINT_URL": f"http://127.0.0.1:{PORT}",

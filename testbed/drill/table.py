@@ -40,7 +40,7 @@ def markdown(results: Path) -> str:
 
 
 def executed_steps(results: Path) -> str:
-    """The content of crates/output/report/templates/drilled.tsv. A failed trial vouches for no step."""
+    """The content of crates/output/deploy/templates/drilled.tsv. A failed trial vouches for no step."""
     records = map(json.loads, results.read_text().splitlines())
     steps = [step for record in records if record["passed"] for step in record["steps"]]
     return "\n".join(sorted({f"{step['procedure']}\t{step['title']}" for step in steps}))

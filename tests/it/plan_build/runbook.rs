@@ -28,7 +28,7 @@ fn every_step_has_an_owner_a_time_and_a_check() {
     });
 }
 
-const DRILLED: &str = include_str!("../../../crates/output/report/templates/drilled.tsv");
+const DRILLED: &str = include_str!("../../../crates/output/deploy/templates/drilled.tsv");
 const MARK: &str = "No drill has executed this step.";
 
 /// Each step as a line of `drilled.tsv`, and whether the runbook marks it as never executed.

@@ -10,7 +10,7 @@ use hadr_core::engine::time::SimDuration;
 use crate::Disaster;
 use crate::choice::{Choice, Resumption};
 use crate::design::{Home, REGION_KM, Shape, Standby, System};
-use crate::estate::{Application, Cluster, Estate, Measure, Targets};
+use crate::estate::{Application, Estate, EstateCluster, Measure, Targets};
 use crate::setup::SiteSetup;
 use crate::traffic::{Crossings, Links, gbit_s};
 
@@ -291,7 +291,7 @@ impl<'a> Deployment<'a> {
             .collect()
     }
 
-    pub(crate) fn cluster(&self) -> &'a Cluster {
+    pub(crate) fn cluster(&self) -> &'a EstateCluster {
         &self.estate.clusters[self.application.cluster]
     }
 

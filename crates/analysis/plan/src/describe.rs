@@ -25,7 +25,7 @@ use crate::search::Search;
 use crate::setup::Third;
 use crate::traffic::DAY;
 use crate::verdicts::{Passed, Rule};
-use crate::{clusters, cost, risks, what_if};
+use crate::{blueprint, cost, risks, what_if};
 
 /// What would change the plan.
 #[derive(Default)]
@@ -135,7 +135,7 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
         costliest_targets: what_ifs.savings.clone(),
         deciding_assumptions: what_ifs.assumptions.clone(),
         relaxed_targets: relaxed.collect(),
-        deployments: clusters::groups(answer, &applications),
+        blueprint: blueprint::of(answer),
         sites,
         applications,
     }

@@ -6,9 +6,9 @@
 #![expect(clippy::float_arithmetic, reason = "volumes, bandwidths and prices are decimal inputs")]
 
 mod arithmetic;
+pub mod blueprint;
 mod broker_search;
 mod choice;
-pub mod clusters;
 mod conflicts;
 mod constraints;
 mod cost;

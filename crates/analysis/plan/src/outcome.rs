@@ -8,7 +8,7 @@ use hadr_campaign::{Basis, Grade};
 use hadr_systems::notes::Notes;
 use serde::Serialize;
 
-use crate::clusters::ClusterGroup;
+use crate::blueprint::Blueprint;
 use crate::design::{Systems, Timeouts};
 use crate::estate::Measure;
 use crate::{Disaster, Protection};
@@ -26,7 +26,6 @@ pub enum Status {
 /// The first step that an interim result lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Unfinished {
     /// The plan has passed only its screening runs.
     Confirmation,
@@ -55,6 +54,13 @@ pub struct Outcome {
     /// From the runs of the plan. The report adds its risks.
     #[serde(skip)]
     pub notes: Notes,
+}
+
+impl Outcome {
+    /// The plan, or else the closest one.
+    pub fn shown_plan(&self) -> Option<&Plan> {
+        self.plan.as_ref().or(self.closest_plan.as_ref())
+    }
 }
 
 /// The protection that exists, judged like any plan.
@@ -167,7 +173,7 @@ pub struct Plan {
     pub relaxed_targets: Vec<Limit>,
     /// What `build/` is written from.
     #[serde(skip)]
-    pub deployments: Vec<ClusterGroup>,
+    pub blueprint: Blueprint,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -17,7 +17,7 @@ use crate::search::{Query, Search};
 use crate::setup::SiteSetup;
 use crate::simulator::Simulator;
 use crate::verdicts::{Passed, Rule, Stop, confirm, screen};
-use crate::{Disaster, Environment, PlanError, clusters, deciding, today, what_if};
+use crate::{Disaster, Environment, PlanError, deciding, today, what_if};
 
 /// Each rejection rules out its finalist, so the search ends. This bounds how long that takes.
 const FINALISTS_MAX: usize = 500;
@@ -42,8 +42,9 @@ impl Sampling {
     }
 }
 
-/// Receives the best plan so far, or `None` if further runs have ruled out the last one.
-pub type OnInterim<'a> = dyn Fn(Option<Outcome>) + 'a;
+/// Receives the best plan so far, or `None` if further runs have ruled out the last one. Its
+/// error ends the search.
+pub type OnInterim<'a> = dyn Fn(Option<Outcome>) -> Result<(), PlanError> + 'a;
 
 struct Planner<'a> {
     estate: &'a Estate,
@@ -205,7 +206,7 @@ impl Planner<'_> {
         });
         // A plan that has failed its confirmation must not remain the answer.
         if let Some(on_interim) = self.on_interim.filter(|_| is_best_so_far && tested.is_err()) {
-            on_interim(None);
+            on_interim(None)?;
         }
         match tested {
             Ok(results) => return Ok(Some(results)),
@@ -235,8 +236,7 @@ impl Planner<'_> {
         let targets = self.estate.targets();
         let winner = Winner { candidate: candidate.clone(), targets, results: results.to_vec() };
         let (decided, what_ifs) = (&self.constraints, &WhatIfs::default());
-        on_interim(Some(self.conclude(Some(winner), decided, what_ifs, Some(unfinished))?));
-        Ok(())
+        on_interim(Some(self.conclude(Some(winner), decided, what_ifs, Some(unfinished))?))
     }
 
     fn find(&mut self) -> Result<Option<Winner>, PlanError> {
@@ -343,9 +343,7 @@ impl Planner<'_> {
                 what_ifs,
                 is_final: unfinished.is_none(),
             };
-            let described = describe::plan(&answer);
-            notes.extend(clusters::check_given_names(&estate.hosts, &described.deployments)?);
-            plan = Some(described);
+            plan = Some(describe::plan(&answer));
         }
         let is_decided = match &plan {
             Some(plan) if status == Status::Planned => {

@@ -8,7 +8,7 @@ use super::shared::{self, SharedCost};
 use super::{Costs, add, items, storage_cost, total};
 use crate::arithmetic::Deployment;
 use crate::choice::{Candidate, Choice};
-use crate::estate::{Cluster, Estate, Target, Targets};
+use crate::estate::{Estate, EstateCluster, Target, Targets};
 use crate::links::{annual_shipping_cost, link_cost, third_link_cost};
 use crate::outcome::SharedKind;
 use crate::setup::{SiteSetup, Third};
@@ -125,7 +125,13 @@ impl Bill {
         }
     }
 
-    fn add_cluster(&mut self, estate: &Estate, cluster: &Cluster, all: &[Usage], today: &[Usage]) {
+    fn add_cluster(
+        &mut self,
+        estate: &Estate,
+        cluster: &EstateCluster,
+        all: &[Usage],
+        today: &[Usage],
+    ) {
         let weights = |weight: &dyn Fn(&Usage, &Usage) -> f64| {
             Vec::from_iter(all.iter().zip(today).map(|(planned, today)| weight(planned, today)))
         };
@@ -180,7 +186,13 @@ impl Bill {
     }
 
     /// Divides the cost and the servers of a fleet among the tenants.
-    fn charge(&mut self, cluster: &Cluster, fleet: &Fleet, is_running: bool, weights: &[f64]) {
+    fn charge(
+        &mut self,
+        cluster: &EstateCluster,
+        fleet: &Fleet,
+        is_running: bool,
+        weights: &[f64],
+    ) {
         for (index, amount) in items(&mut fleet.cost()).into_iter().enumerate() {
             for (at, share) in cluster.tenants.iter().zip(apportion(*amount, weights)) {
                 *items(&mut self.applications[*at].cost)[index] += share;

@@ -54,7 +54,7 @@ const REQUIRED: [Row; 14] = [
         "This store also fences the former active ResourceManager."),
 ];
 
-pub(crate) const KERBEROS_KEYS: [&str; 3] =
+pub const KERBEROS_KEYS: [&str; 3] =
     ["hadoop.security.authentication", "metastore.sasl.enabled", "hive.server2.authentication"];
 const PIPELINE_MIN: &str = "dfs.client.block.write.replace-datanode-on-failure.min-replication";
 const OWN: &str = "From your configuration.";
@@ -367,11 +367,12 @@ fn config(design: &DesignParams<'_>) -> Config {
 }
 
 /// A setting that a real cluster needs, to behave like the design.
-pub(crate) struct Explained {
-    pub(crate) setting: Setting,
-    pub(crate) why: &'static str,
+#[derive(Clone, Debug)]
+pub struct Explained {
+    pub setting: Setting,
+    pub why: &'static str,
     /// Whether it comes from the user's configuration.
-    pub(crate) is_own: bool,
+    pub is_own: bool,
 }
 
 pub(crate) fn explained_settings(design: &DesignParams<'_>) -> Vec<Explained> {

@@ -13,14 +13,13 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 use serde::Serialize;
 
-pub use self::config::Setting;
-pub(crate) use self::config::{
-    KERBEROS_KEYS, explained_settings, required_settings, tuned_settings,
-};
+pub use self::config::{Explained, KERBEROS_KEYS, Setting};
+pub(crate) use self::config::{explained_settings, required_settings, tuned_settings};
 pub(crate) use self::procedure::writes_data;
-pub(crate) use self::real_keys::real_settings;
+pub use self::real_keys::real_settings;
 pub use self::systems::{System, Systems};
-pub(crate) use self::topology::{Placed, data_servers_min, placement};
+pub use self::topology::Placed;
+pub(crate) use self::topology::{data_servers_min, placement};
 
 /// Sites up to this distance apart are in one region.
 pub const REGION_KM: u64 = 100;

@@ -7,7 +7,7 @@ const HEDGING_PROVIDER: &str =
     "org.apache.hadoop.hdfs.server.namenode.ha.RequestHedgingProxyProvider";
 
 /// Words in capitals stand for the user's own names.
-pub(crate) fn real_settings(setting: &Setting) -> Vec<Setting> {
+pub fn real_settings(setting: &Setting) -> Vec<Setting> {
     let Setting { section, key, value } = setting;
     let real = |section, key: &str, value: &str| Setting {
         section,

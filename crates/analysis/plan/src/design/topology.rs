@@ -228,11 +228,12 @@ impl Roles {
 }
 
 /// Where one process of a design runs.
-pub(crate) struct Placed {
-    pub(crate) role: &'static str,
+#[derive(Clone, Debug)]
+pub struct Placed {
+    pub role: &'static str,
     /// `rack:NAME`, `host:DATANODE` or `site:users`.
-    pub(crate) on: String,
-    pub(crate) group: String,
+    pub on: String,
+    pub group: String,
 }
 
 /// Every process but the ZKFCs, which follow their NameNodes.

@@ -10,8 +10,10 @@ use hadr_scenario::syntax::tree::Node;
 
 use super::fields::{self, Fields, Read, duration, expected, flag, items, quantity};
 use super::location::{self, Location};
+use super::names::file_stem;
 use super::{
-    APPLICATIONS_MAX, Application, Cluster, Measure, Site, Target, Targets, Today, keys, units,
+    APPLICATIONS_MAX, Application, EstateCluster, Measure, Site, Target, Targets, Today, keys,
+    units,
 };
 use crate::Protection;
 use crate::arithmetic::FIRST_COPY;
@@ -20,8 +22,8 @@ use crate::design::{System, Systems};
 const SERVERS_MAX: u64 = 100_000;
 
 /// The entries of `[[cluster]]`, without their tenants, and the `config` of each that has one.
-pub(super) fn shared_clusters(top: Fields<'_>) -> Read<(Vec<Cluster>, Vec<&Node>)> {
-    let (mut clusters, mut configs) = (Vec::<Cluster>::new(), Vec::new());
+pub(super) fn shared_clusters(top: Fields<'_>) -> Read<(Vec<EstateCluster>, Vec<&Node>)> {
+    let (mut clusters, mut configs) = (Vec::<EstateCluster>::new(), Vec::new());
     for node in top.tables("cluster", APPLICATIONS_MAX)? {
         let table = Fields::new(node, "[[cluster]]", keys::CLUSTER)?;
         let name = table.unique_name(clusters.iter().flat_map(|cluster| &cluster.name))?;
@@ -29,7 +31,7 @@ pub(super) fn shared_clusters(top: Fields<'_>) -> Read<(Vec<Cluster>, Vec<&Node>
         let servers = table.optional("servers", servers)?;
         let config = node.get("config");
         configs.extend(config);
-        clusters.push(Cluster {
+        clusters.push(EstateCluster {
             name: Some(name),
             systems,
             servers,
@@ -68,7 +70,7 @@ fn object_storage(node: &Node, systems: Systems, servers: Option<u64>) -> Read<b
 pub(super) fn read(
     top: Fields<'_>,
     sites: &[Site],
-    clusters: &mut Vec<Cluster>,
+    clusters: &mut Vec<EstateCluster>,
     sources: &Sources,
 ) -> Read<Vec<Application>> {
     let mut all: Vec<Application> = Vec::new();
@@ -93,38 +95,11 @@ pub(super) fn read(
     Ok(all)
 }
 
-/// A name that is safe in any file system, and differs from those `taken` even without case.
-pub(crate) fn file_stem(name: &str, taken: &mut BTreeSet<String>) -> String {
-    let lower = name.to_lowercase();
-    let words =
-        lower.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty());
-    let stem = Some(Vec::from_iter(words).join("-")).filter(|stem| !stem.is_empty());
-    let stem = match stem {
-        None => "application".to_owned(),
-        Some(stem) if is_windows_device(&stem) => format!("{stem}-application"),
-        Some(stem) => stem,
-    };
-    let (mut unique, mut number) = (stem.clone(), 1);
-    while !taken.insert(unique.clone()) {
-        number += 1;
-        unique = format!("{stem}-{number}");
-    }
-    unique
-}
-
-/// Whether Windows reserves this lower-case name for a device, whatever extension follows it.
-fn is_windows_device(stem: &str) -> bool {
-    let port = stem.strip_prefix("com").or_else(|| stem.strip_prefix("lpt"));
-    let is_port =
-        port.is_some_and(|number| number.chars().count() == 1 && "0123456789¹²³".contains(number));
-    is_port || ["con", "prn", "aux", "nul"].contains(&stem)
-}
-
 /// The application's cluster, and those of its systems that the application uses.
-fn placement(own: Fields<'_>, clusters: &mut Vec<Cluster>) -> Read<(usize, Systems)> {
+fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize, Systems)> {
     let Some(node) = own.node.get("cluster") else {
         let systems = own.required("uses", "[\"hdfs\"]", systems)?;
-        clusters.push(Cluster { systems, ..Cluster::default() });
+        clusters.push(EstateCluster { systems, ..EstateCluster::default() });
         return Ok((clusters.len() - 1, systems));
     };
 
@@ -153,7 +128,7 @@ fn application(
     own: Fields<'_>,
     top: Fields<'_>,
     sites: &[Site],
-    clusters: &mut Vec<Cluster>,
+    clusters: &mut Vec<EstateCluster>,
 ) -> Read<Application> {
     let (cluster, systems) = placement(own, clusters)?;
     let data_tb = own.required("data", "\"40 TB\"", |node| {
@@ -182,6 +157,7 @@ fn application(
     Ok(Application {
         name: String::new(),
         file_stem: String::new(),
+        label: String::new(),
         line: 0,
         cluster,
         systems,

@@ -12,7 +12,7 @@ pub struct ExistingCluster {
     pub database: Option<String>,
     /// In the order of the NameNodes' hosts.
     pub namenode_ids: Vec<String>,
-    /// By the names of [`crate::clusters::PORTS`].
+    /// By the names that `hadr-deploy` gives them, such as `namenode_http`.
     pub ports: BTreeMap<&'static str, u16>,
     /// Each key and value of the files, modelled or not. Keys are [`Self::plain_key`]s.
     pub written: BTreeSet<(String, String)>,
@@ -40,7 +40,7 @@ impl ExistingCluster {
     }
 
     /// The realm of the NameNodes' principal, or else that of any other.
-    pub(crate) fn realm(&self) -> Option<&str> {
+    pub fn realm(&self) -> Option<&str> {
         let principals = self.values.iter().filter(|(key, _)| key.ends_with("principal"));
         let first = self.values.get("dfs.namenode.kerberos.principal");
         let mut principals = first.into_iter().chain(principals.map(|(_, value)| value));
@@ -48,7 +48,7 @@ impl ExistingCluster {
     }
 
     /// The values that need no quotes in a command, such as most paths and principals.
-    pub(crate) fn plain_values(&self) -> BTreeMap<String, String> {
+    pub fn plain_values(&self) -> BTreeMap<String, String> {
         let is_plain = |value: &str| {
             !value.starts_with('-')
                 && value.chars().all(|c| c.is_ascii_alphanumeric() || "-_./:@".contains(c))

@@ -15,22 +15,22 @@ const NAME_BYTES_MAX: usize = 253;
 const DOMAIN_BYTES_MAX: usize = NAME_BYTES_MAX - LABEL_BYTES_MAX - 1;
 
 #[derive(Clone, Debug)]
-pub(crate) struct HostNames {
-    pub(crate) domain: String,
+pub struct HostNames {
+    pub domain: String,
     /// By placeholder.
-    pub(crate) given: BTreeMap<String, GivenName>,
+    pub given: BTreeMap<String, GivenName>,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct GivenName {
+pub struct GivenName {
     /// In lower case, and with its domain.
-    pub(crate) name: String,
-    pub(crate) line: usize,
+    pub name: String,
+    pub line: usize,
 }
 
 impl HostNames {
     /// The full name of the host with this placeholder.
-    pub(crate) fn of(&self, placeholder: &str) -> String {
+    pub fn of(&self, placeholder: &str) -> String {
         match self.given.get(placeholder) {
             Some(given) => given.name.clone(),
             None => format!("{placeholder}.{}", self.domain),

@@ -5,8 +5,8 @@ use hadr_scenario::syntax::tree::Node;
 use serde::Serialize;
 
 use super::fields::{self, Fields, Read, expected, items};
+use super::names::application_labels;
 use super::{Application, keys};
-use crate::clusters::application_labels;
 use crate::design::{System, Systems};
 
 /// Leaves room for the prefixes of copies within the 249 characters of a Kafka topic.
@@ -17,7 +17,6 @@ const RESERVED_FOLDERS: [&str; 3] = ["/hbase", "/dr", "/tmp"];
 
 /// Every text in it is safe in a command, a script and a configuration file.
 #[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Location {
     /// An absolute path in HDFS, without a slash at its end.
     pub hdfs: String,
@@ -159,12 +158,13 @@ fn topics(node: &Node) -> Read<Vec<String>> {
 /// Gives each application its location. `tables` has their entries, in the same order.
 pub(super) fn assign(applications: &mut [Application], tables: &[Node]) -> Read<()> {
     let given = |at: usize| tables[at].get("location");
-    for (at, label) in application_labels(applications).iter().enumerate() {
+    for (at, label) in application_labels(applications).into_iter().enumerate() {
         let Application { cluster, systems, .. } = applications[at];
         let is_on_brokers =
             |it: &&Application| it.cluster == cluster && it.systems.has(System::Kafka);
         let is_alone = applications.iter().filter(is_on_brokers).count() == 1;
-        let default = Location::named_after(label, is_alone);
+        let default = Location::named_after(&label, is_alone);
+        applications[at].label = label;
         applications[at].location = match given(at) {
             Some(node) => default.read(node, systems)?,
             None => default,

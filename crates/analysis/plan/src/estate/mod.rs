@@ -7,6 +7,7 @@ mod format;
 mod hosts;
 mod keys;
 mod location;
+pub mod names;
 pub mod notation;
 mod reader;
 mod schema;
@@ -21,10 +22,9 @@ pub mod units;
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::assumptions::price_list::PriceList;
 
-pub(crate) use self::applications::file_stem;
 pub use self::existing::{ExistingCluster, ExistingHost, is_safe_name};
 pub use self::format::other_format_error;
-pub(crate) use self::hosts::HostNames;
+pub use self::hosts::{GivenName, HostNames};
 pub use self::location::Location;
 pub use self::reader::{EstateFile, NamedFiles, Reference};
 pub use self::schema::{schema, with_defaults};
@@ -45,7 +45,7 @@ pub struct Estate {
     /// Production, and then the candidates by distance.
     pub(crate) sites: Vec<Site>,
     /// Each application is the tenant of one.
-    pub(crate) clusters: Vec<Cluster>,
+    pub(crate) clusters: Vec<EstateCluster>,
     /// In order of RTO.
     pub(crate) applications: Vec<Application>,
     /// With the estate's own rates and lead times.
@@ -70,17 +70,17 @@ pub struct Configuration {
 
 impl Configuration {
     /// Whether Hadoop already learns the racks from a script or a table.
-    pub(crate) fn has_racks(&self) -> bool {
+    pub fn has_racks(&self) -> bool {
         self.left_out.iter().any(|setting| setting.key.starts_with("net.topology."))
     }
 
-    pub(crate) fn has(&self, key: &str, value: &str) -> bool {
+    pub fn has(&self, key: &str, value: &str) -> bool {
         let mut own = self.settings.iter().chain(&self.left_out);
         own.any(|setting| setting.key == key && setting.value == value)
     }
 
     /// Whether the user's files give the key another value.
-    pub(crate) fn differs_from(&self, key: &str, value: &str) -> bool {
+    pub fn differs_from(&self, key: &str, value: &str) -> bool {
         let mut own = self.settings.iter().chain(&self.left_out);
         own.any(|setting| setting.key == key && setting.value != value)
     }
@@ -147,7 +147,7 @@ pub(crate) struct ExistingLink {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Cluster {
+pub(crate) struct EstateCluster {
     /// `None` for the cluster of an application that shares none.
     pub(crate) name: Option<String>,
     pub(crate) systems: Systems,
@@ -166,6 +166,8 @@ pub(crate) struct Application {
     pub(crate) name: String,
     /// Of its scenario.
     pub(crate) file_stem: String,
+    /// Its name in commands, and in its default location.
+    pub(crate) label: String,
     pub(crate) line: usize,
     pub(crate) cluster: usize,
     pub(crate) systems: Systems,

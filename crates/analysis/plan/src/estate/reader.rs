@@ -9,7 +9,7 @@ use hadr_scenario::syntax::tree::{Node, Value, read_toml};
 
 use super::fields::{self, Fields, Read, duration, expected, flag, quantity};
 use super::{
-    Application, Cluster, Configuration, Estate, HostNames, Options, Site, SiteKind, Tools,
+    Application, Configuration, Estate, EstateCluster, HostNames, Options, Site, SiteKind, Tools,
     applications, keys, notation, other_format_error, sites, units,
 };
 use crate::design::{Operators, REGION_KM};
@@ -49,7 +49,7 @@ pub struct EstateFile {
     /// `file:line: message` for each part that may have been meant differently.
     pub warnings: Vec<String>,
     sites: Vec<Site>,
-    clusters: Vec<Cluster>,
+    clusters: Vec<EstateCluster>,
     applications: Vec<Application>,
     options: Options,
     hosts: HostNames,

@@ -1,21 +1,24 @@
 //! Output of `hadr plan`.
 
 mod answer;
-pub mod build;
+// TEMP: src/cli/outputs.rs and src/files/build_folder.rs must use `hadr_deploy::FOLDER`.
+pub mod build {
+    pub use hadr_deploy::FOLDER;
+}
 mod cautions;
 pub mod ci;
 pub(crate) mod page;
-mod runbook;
+mod runbook_wording;
 mod scenarios;
 pub mod text;
 mod wording;
 
 use hadr_core::model::Registry;
+use hadr_deploy::Build;
 use hadr_plan::outcome::{Outcome, Plan, Status};
 use hadr_systems::notes::Notes;
 use serde_json::{Value, json};
 
-use self::build::Build;
 use super::compare::page::Language;
 use super::pretty;
 use crate::evidence::Evidence;
@@ -48,9 +51,8 @@ impl<'a> Report<'a> {
         reproduce: String,
         registry: &Registry,
     ) -> Report<'a> {
-        let shown = outcome.plan.as_ref().or(outcome.closest_plan.as_ref());
         let mut notes = outcome.notes.clone();
-        if let Some(plan) = shown {
+        if let Some(plan) = outcome.shown_plan() {
             notes.extend(cautions::of(plan, outcome));
         }
         let mut applications = outcome.plan.iter().flat_map(|plan| &plan.applications);
@@ -69,17 +71,17 @@ impl<'a> Report<'a> {
 
     /// The plan, or else the closest one.
     fn shown(&self) -> Option<&'a Plan> {
-        self.outcome.plan.as_ref().or(self.outcome.closest_plan.as_ref())
+        self.outcome.shown_plan()
     }
 
     /// Each path within the output folder, and its content.
     pub fn files(&self, language: Language) -> Vec<(String, String)> {
-        let assumptions = &self.outcome.assumptions;
-        let build = self.shown().map(|plan| Build::of(plan, assumptions)).unwrap_or_default();
+        let build = Build::of(self.outcome);
+        let runbook = hadr_deploy::runbook(self.title, self.outcome, &self.notes, &build, self);
         let mut files = vec![
             (JSON_FILE.to_owned(), pretty(&self.json)),
             (PAGE_FILE.to_owned(), page::page(self, language)),
-            (RUNBOOK_FILE.to_owned(), runbook::runbook(self, &build.sections)),
+            (RUNBOOK_FILE.to_owned(), runbook),
         ];
         for plan in self.shown().into_iter() {
             files.extend(plan.applications.iter().map(|application| {

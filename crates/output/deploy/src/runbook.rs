@@ -2,45 +2,68 @@
 
 use std::fmt::Write;
 
-use hadr_campaign::recovery::FailureClass;
+use hadr_campaign::recovery::{FailureClass, Figure};
 use hadr_plan::Disaster;
-use hadr_plan::outcome::{ApplicationPlan, Assumptions, DisasterResult, PhaseKind, Plan, SiteRole};
-use hadr_systems::notes::NoteKind;
+use hadr_plan::outcome::{
+    ApplicationPlan, Assumptions, DisasterResult, Limit, Outcome, PhaseKind, Plan, SiteRole,
+};
+use hadr_systems::notes::{Note, NoteKind, Notes};
+use hadr_text::{exact, rounded};
 
-use super::build::{Procedure, Section, folder};
-use super::wording::{PLAIN, number};
-use super::{Report, scenarios};
-use crate::compare::figures::{exact, figure, time};
-use crate::format::markdown::text;
-use crate::notes::sentence;
+use crate::build::{Build, Procedure, folder};
+use crate::markdown::text;
 
-const INTRODUCTION: &str = include_str!("../../templates/introduction.md");
+const INTRODUCTION: &str = include_str!("../templates/introduction.md");
+
+/// The phrases that the runbook shares with the plan's other reports, as plain text.
+pub trait Wording {
+    /// The sites, the kind of failover and the timeouts, which all applications share.
+    fn shared(&self, plan: &Plan) -> Vec<String>;
+    /// The copies of one application.
+    fn protection(&self, application: &ApplicationPlan) -> Vec<String>;
+    fn limits(&self, limits: &[Limit]) -> Vec<String>;
+    fn disaster(&self, disaster: Disaster) -> String;
+    fn figure(&self, figure: Figure) -> String;
+    fn number(&self, value: f64) -> String;
+    /// A note with its subject, which may be some of the plan's applications.
+    fn note(&self, note: &Note, plan: &Plan) -> String;
+    /// The lines of the command that repeats the application's confirmation.
+    fn compare_command(&self, application: &ApplicationPlan) -> Vec<String>;
+}
 
 struct Runbook<'a> {
     plan: &'a Plan,
     assumptions: &'a Assumptions,
-    sections: &'a [Section],
+    build: &'a Build,
+    wording: &'a dyn Wording,
     text: String,
 }
 
-pub(super) fn runbook(report: &Report<'_>, sections: &[Section]) -> String {
-    let title = format!("# DR runbook: {}\n\n", text(report.title));
-    let Some(plan) = report.shown() else {
+/// The runbook of the estate called `title`. `build` must be that of `outcome`.
+pub fn runbook(
+    title: &str,
+    outcome: &Outcome,
+    notes: &Notes,
+    build: &Build,
+    wording: &dyn Wording,
+) -> String {
+    let title = format!("# DR runbook: {}\n\n", text(title));
+    let Some(plan) = outcome.shown_plan() else {
         return format!("{title}No plan was found.\n");
     };
-    let assumptions = &report.outcome.assumptions;
-    let mut runbook = Runbook { plan, assumptions, sections, text: title };
-    for note in report.notes.of_kind(NoteKind::Interrupted) {
+    let assumptions = &outcome.assumptions;
+    let mut runbook = Runbook { plan, assumptions, build, wording, text: title };
+    for note in notes.of_kind(NoteKind::Interrupted) {
         runbook.paragraph(&format!("**This plan is provisional.** {}", text(&note.text)));
     }
     if !plan.relaxed_targets.is_empty() {
-        let relaxed = text(&PLAIN.limits(&plan.relaxed_targets).join("; "));
+        let relaxed = text(&wording.limits(&plan.relaxed_targets).join("; "));
         runbook.paragraph(&format!(
             "**This plan does not meet the estate's targets.** It needs these: {relaxed}."
         ));
     }
     runbook.paragraph(INTRODUCTION.trim_end());
-    let share = number(report.outcome.search.confidence.share_percent());
+    let share = wording.number(outcome.search.confidence.share_percent());
     runbook.paragraph(&format!(
         "An assumed time is a median. The RTO and RPO of each procedure hold in {share}% of the \
          simulated runs, so an RTO is longer than the sum of its steps."
@@ -55,20 +78,16 @@ pub(super) fn runbook(report: &Report<'_>, sections: &[Section]) -> String {
     runbook.logical();
     runbook.unaided();
     runbook.drill();
-    if report.notes.iter().next().is_some() {
+    if notes.iter().next().is_some() {
         runbook.text += "## Check before you rely on this\n\n";
-        let notes = report.notes.iter().map(|note| sentence(note, plan.applications.len()));
+        let notes = notes.iter().map(|note| wording.note(note, plan));
         runbook
             .paragraph(&Vec::from_iter(notes.map(|note| format!("- {}", text(&note)))).join("\n"));
     }
 
     runbook.text += "## Simulate again\n\nIn this folder:\n\n```sh\n";
     for application in plan.applications.iter().filter(|it| !it.results.is_empty()) {
-        let _ = writeln!(
-            runbook.text,
-            "{}",
-            scenarios::compare_command(report, application).join(" \\\n  ")
-        );
+        let _ = writeln!(runbook.text, "{}", wording.compare_command(application).join(" \\\n  "));
     }
     runbook.text + "```\n"
 }
@@ -99,18 +118,19 @@ impl<'a> Runbook<'a> {
     }
 
     fn results(&mut self, matches: impl Fn(&DisasterResult) -> bool) {
+        let wording = self.wording;
         let all = self
             .plan
             .applications
             .iter()
             .flat_map(|it| it.results.iter().map(move |result| (it, result)));
         let rows = all.filter(|(_, result)| matches(result)).map(|(application, result)| {
-            let mut row = vec![text(&application.name), PLAIN.disaster(result.disaster)];
+            let mut row = vec![text(&application.name), wording.disaster(result.disaster)];
             row.extend([&result.rto, &result.rpo].map(|it| {
                 format!(
                     "{} ({})",
-                    text(&figure(it.figure)),
-                    it.target_s.map_or("any".to_owned(), exact)
+                    text(&wording.figure(it.figure)),
+                    it.target_s.map_or("any".to_owned(), |target| exact(target.0))
                 )
             }));
             row
@@ -123,7 +143,7 @@ impl<'a> Runbook<'a> {
     }
 
     fn has(&self, procedure: Procedure) -> bool {
-        self.sections.iter().any(|section| section.procedure == procedure)
+        self.build.sections.iter().any(|section| section.procedure == procedure)
     }
 
     fn heading(&mut self, procedure: Procedure) {
@@ -131,7 +151,7 @@ impl<'a> Runbook<'a> {
     }
 
     fn steps(&mut self, procedure: Procedure) {
-        let own = self.sections.iter().filter(|section| section.procedure == procedure);
+        let own = self.build.sections.iter().filter(|section| section.procedure == procedure);
         self.text.extend(own.map(|section| section.markdown.as_str()));
     }
 
@@ -144,18 +164,18 @@ impl<'a> Runbook<'a> {
     }
 
     fn overview(&mut self) {
-        let plan = self.plan;
+        let Runbook { plan, build, wording, .. } = *self;
         self.paragraph("## What to build");
-        self.paragraph(&text(&(PLAIN.shared(plan).join("; ") + ".")));
-        let tenants = || plan.deployments.iter().flat_map(|group| &group.production.tenants);
+        self.paragraph(&text(&(wording.shared(plan).join("; ") + ".")));
+        let tenants = || build.groups.iter().flat_map(|group| &group.production.tenants);
         let applications = plan.applications.iter().map(|application| {
             let tenant = tenants().find(|tenant| tenant.title == application.name);
             let name = tenant.map(|tenant| format!("`{}`", tenant.name)).unwrap_or_default();
-            vec![text(&application.name), name, text(&PLAIN.build(application).join("; "))]
+            vec![text(&application.name), name, text(&wording.protection(application).join("; "))]
         });
         self.table(&["Application", "Name in commands", "Protection"], applications);
 
-        let groups = plan.deployments.iter();
+        let groups = build.groups.iter();
         let clusters = groups.flat_map(|it| [&it.production].into_iter().chain(&it.remotes));
         let rows = clusters.map(|cluster| {
             let mut sites: Vec<(&str, usize)> = Vec::new();
@@ -188,7 +208,7 @@ impl<'a> Runbook<'a> {
                     "The first copy goes to {} {way}, and takes {}. Until then, some data has no \
                      copy there.",
                     text(site),
-                    time(link.first_copy_s)
+                    rounded(link.first_copy_s.0)
                 ));
             }
         }
@@ -243,7 +263,7 @@ impl<'a> Runbook<'a> {
             self.paragraph(&format!(
                 "Filling an empty production site over the link takes up to {}. The applications \
                  keep running meanwhile.",
-                time(full_copy)
+                rounded(full_copy.0)
             ));
         }
         self.steps(Procedure::Failback);
@@ -289,11 +309,11 @@ impl<'a> Runbook<'a> {
                 [&application.name, &restore.from, &restore.onto].map(|it| text(it));
             let duration = format!(
                 "{} for {} TB at {} Gbit/s",
-                time(phase.s),
-                number(application.data_tb),
-                number(restore.gbit_s)
+                rounded(phase.s.0),
+                self.wording.number(application.data_tb),
+                self.wording.number(restore.gbit_s)
             );
-            Some(vec![PLAIN.disaster(disaster), name, from, onto, duration])
+            Some(vec![self.wording.disaster(disaster), name, from, onto, duration])
         }))
     }
 
@@ -323,32 +343,32 @@ impl<'a> Runbook<'a> {
         let is_manual = has_cold_site || self.plan.failover.is_some_and(|it| !it.is_automatic);
         let provisions = has_cold_site
             || !self.those(|it| it.standby.as_ref().is_some_and(|it| it.is_scaled_up)).is_empty();
-        let restore = format!("{} Gbit/s", number(self.assumptions.restore_gbit_s));
-        let peak = format!("{} times the mean", number(self.assumptions.peak_factor));
+        let restore = format!("{} Gbit/s", self.wording.number(self.assumptions.restore_gbit_s));
+        let peak = format!("{} times the mean", self.wording.number(self.assumptions.peak_factor));
         let rows = [
             (
                 is_manual,
                 "From the alert to the operator's response",
-                exact(operator_response_s),
+                exact(operator_response_s.0),
                 "`operators.response`",
             ),
             (
                 is_manual,
                 "From the response to the decision",
-                exact(operator_decision_s),
+                exact(operator_decision_s.0),
                 "`operators.decision`",
             ),
-            (is_manual, "Each manual step", exact(operator_step_s), "`operators.step`"),
+            (is_manual, "Each manual step", exact(operator_step_s.0), "`operators.step`"),
             (
                 moves,
                 "The restart of all clients",
-                exact(restart_clients_s),
+                exact(restart_clients_s.0),
                 "`operators.restart_clients`",
             ),
             (
                 provisions,
                 "From ordering servers to having them",
-                exact(self.assumptions.provision_s),
+                exact(self.assumptions.provision_s.0),
                 "`recovery.provision`",
             ),
             (

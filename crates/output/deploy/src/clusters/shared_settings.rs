@@ -1,7 +1,8 @@
 //! The user's settings that no simulation reads, but that a standby must share with production.
 
+use hadr_plan::estate::ExistingCluster;
+
 use super::ClusterSetting;
-use crate::estate::ExistingCluster;
 
 const HANDSHAKE: &str = "As in production. Otherwise the two clusters cannot connect.";
 const ACCOUNTS: &str = "As in production, so that the same accounts have the same rights.";

@@ -1,18 +1,16 @@
 //! Renders what an engineer builds from: each cluster's folder, and the steps of the runbook.
-//!
-//! Both come from `crates/output/report/templates`, whose README describes their language.
 
 mod changes;
 mod environment;
 mod files;
 mod steps;
 
-use hadr_plan::clusters::{Cluster, ClusterGroup};
-use hadr_plan::outcome::{Assumptions, Plan};
+use hadr_plan::outcome::{Assumptions, Outcome};
 use serde_json::{Value, json};
 
 use self::environment::{Templates, source};
-pub(super) use self::steps::{Procedure, Section};
+pub(crate) use self::steps::{Procedure, Section};
+use crate::clusters::{self, ClusterGroup, RealCluster};
 
 /// The folder of the clusters, within the output folder.
 pub const FOLDER: &str = "build";
@@ -32,20 +30,22 @@ const SYSTEMS: [(&str, Option<&str>); 11] = [
     ("impala", Some("impalad")),
 ];
 
+/// The folders of a plan's clusters, and their steps in its runbook.
 #[derive(Default)]
-pub(super) struct Build {
+pub struct Build {
     /// Each path within the output folder, and its content.
-    pub(super) files: Vec<(String, String)>,
+    pub files: Vec<(String, String)>,
     /// The part of each cluster in each procedure, with a production cluster before its standbys.
-    pub(super) sections: Vec<Section>,
+    pub(crate) sections: Vec<Section>,
+    pub(crate) groups: Vec<ClusterGroup>,
 }
 
-pub(super) fn folder(cluster: &Cluster) -> String {
+pub(crate) fn folder(cluster: &RealCluster) -> String {
     format!("{FOLDER}/{}", cluster.stem)
 }
 
 /// The cluster's systems whose files the estate gives.
-fn configured(cluster: &Cluster) -> Vec<&'static str> {
+fn configured(cluster: &RealCluster) -> Vec<&'static str> {
     let is_shown = |role: &str| {
         cluster.roles.contains_key(role)
             && cluster.existing.roles.contains_key(&*role.replace('_', "-"))
@@ -55,7 +55,7 @@ fn configured(cluster: &Cluster) -> Vec<&'static str> {
 
 /// A cluster as the templates of `system` see it, with the places of its files in the plan's folder
 /// and on its servers.
-fn described(cluster: &Cluster, system: &str) -> Value {
+fn described(cluster: &RealCluster, system: &str) -> Value {
     let mut data = json!(cluster);
     let configured = configured(cluster);
     data["is_configured"] = json!(configured.iter().any(|it| [it, "common"].contains(&system)));
@@ -69,7 +69,7 @@ fn described(cluster: &Cluster, system: &str) -> Value {
 
 /// Whether the cluster's steps have the commands that the drills executed. Each of these features
 /// changes a step's commands under the same title, and no drill had one of them.
-fn is_like_drills(production: &Cluster) -> bool {
+fn is_like_drills(production: &RealCluster) -> bool {
     let has_group_replication =
         production.settings.iter().any(|it| it.key == "group_replication_group_name");
     let has_other_failover =
@@ -82,22 +82,24 @@ fn is_like_drills(production: &Cluster) -> bool {
 }
 
 impl Build {
-    pub(super) fn of(plan: &Plan, assumptions: &Assumptions) -> Build {
+    /// Empty if the outcome has neither a plan nor a closest one.
+    pub fn of(outcome: &Outcome) -> Build {
+        let groups = outcome.shown_plan().map(clusters::groups).unwrap_or_default();
         let templates = Templates::new();
         let mut build = Build::default();
-        for group in &plan.deployments {
+        for group in &groups {
             for cluster in [&group.production].into_iter().chain(&group.remotes) {
-                build.add(&templates, group, cluster, assumptions);
+                build.add(&templates, group, cluster, &outcome.assumptions);
             }
         }
-        build
+        Build { groups, ..build }
     }
 
     fn add(
         &mut self,
         templates: &Templates,
         group: &ClusterGroup,
-        cluster: &Cluster,
+        cluster: &RealCluster,
         assumptions: &Assumptions,
     ) {
         let data = |system: &str| {

@@ -3,15 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use hadr_campaign::recovery::Seconds;
 use hadr_core::engine::time::SimDuration;
 use include_dir::{Dir, include_dir};
 use minijinja::value::Kwargs;
 use minijinja::{AutoEscape, Environment, Error, ErrorKind, UndefinedBehavior, Value};
 
 use super::steps::{Procedure, Step};
-use crate::compare::figures::exact;
-use crate::frame::converted;
 
 static TEMPLATES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/templates");
 
@@ -124,12 +121,25 @@ impl Templates {
     }
 }
 
+/// Serde cannot do this, because it presents a number of arbitrary precision as a map.
+fn converted(data: &serde_json::Value) -> Value {
+    use serde_json::Value as Json;
+    match data {
+        Json::Null => Value::from(()),
+        Json::Bool(flag) => Value::from(*flag),
+        Json::Number(number) => number.as_u64().map_or(number.to_string().into(), Value::from),
+        Json::String(text) => Value::from(text.as_str()),
+        Json::Array(items) => items.iter().map(converted).collect(),
+        Json::Object(map) => map.iter().map(|(key, item)| (&**key, converted(item))).collect(),
+    }
+}
+
 /// A number with a fraction reaches the templates as text. All their times are whole seconds.
 fn duration(seconds: &Value) -> Result<String, Error> {
     let text = seconds.to_string();
     let whole = text.split('.').next().and_then(|digits| digits.parse().ok());
     let whole = whole.ok_or_else(|| invalid(format!("{text} is no number of seconds")))?;
-    Ok(exact(Seconds(SimDuration::from_secs(whole))))
+    Ok(hadr_text::exact(SimDuration::from_secs(whole)))
 }
 
 /// The five time fields of a job that runs at least every `seconds`. cron repeats its steps in

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::plan) enum Procedure {
+pub(crate) enum Procedure {
     SetUp,
     Watch,
     SiteLoss,
@@ -35,7 +35,7 @@ impl Procedure {
         PROCEDURES.iter().find(|row| row.1 == name).map(|row| row.0)
     }
 
-    pub(in crate::plan) const fn heading(self) -> &'static str {
+    pub(crate) const fn heading(self) -> &'static str {
         PROCEDURES[self as usize].2
     }
 }
@@ -51,9 +51,9 @@ pub(super) struct Step {
 }
 
 /// What one cluster does in one procedure.
-pub(in crate::plan) struct Section {
-    pub(in crate::plan) procedure: Procedure,
-    pub(in crate::plan) markdown: String,
+pub(crate) struct Section {
+    pub(crate) procedure: Procedure,
+    pub(crate) markdown: String,
 }
 
 /// `drilled` has a line for each step that a drill has executed: the heading of its procedure, a
@@ -64,7 +64,7 @@ pub(super) fn sections(cluster: &str, mut steps: Vec<Step>, drilled: &str) -> Ve
     let procedures = steps.chunk_by(|one, next| one.procedure == next.procedure);
     Vec::from_iter(procedures.map(|steps| {
         let procedure = steps[0].procedure;
-        let mut markdown = format!("### {}\n\n", crate::format::markdown::text(cluster));
+        let mut markdown = format!("### {}\n\n", crate::markdown::text(cluster));
         let mut number = 0;
         for Step { action, text, .. } in steps {
             let Some([title, who, time]) = action else {

@@ -2,22 +2,22 @@
 
 use std::collections::BTreeMap;
 
+use hadr_plan::PlanError;
+use hadr_plan::outcome::Plan;
 use hadr_systems::notes::{Note, NoteKind};
 
-use super::ClusterGroup;
-use crate::PlanError;
-use crate::estate::HostNames;
+use super::{ClusterGroup, groups};
 
 const LISTED_MAX: usize = 5;
 
-/// Returns a note if some placeholders are not in the plan. Fails if a name is also that of
-/// another host, which has kept its placeholder.
-pub(crate) fn check_given_names(
-    hosts: &HostNames,
-    groups: &[ClusterGroup],
-) -> Result<Option<Note>, PlanError> {
+/// Returns a note if some placeholders are not in the plan.
+///
+/// # Errors
+/// Fails if a name is also that of another host, which has kept its placeholder.
+pub fn check_given_names(plan: &Plan) -> Result<Option<Note>, PlanError> {
+    let groups = groups(plan);
     let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
-    for ClusterGroup { production, remotes, .. } in groups {
+    for ClusterGroup { production, remotes, .. } in &groups {
         let servers = remotes.iter().chain([production]).flat_map(|cluster| &cluster.servers);
         let clients = production.tenants.iter().map(|tenant| &tenant.client);
         for name in servers.map(|server| &server.name).chain(clients) {
@@ -26,7 +26,7 @@ pub(crate) fn check_given_names(
     }
 
     let mut unused = Vec::new();
-    for (placeholder, given) in &hosts.given {
+    for (placeholder, given) in &plan.blueprint.hosts.given {
         match uses.get(given.name.as_str()) {
             None => unused.push(placeholder.clone()),
             Some(1) => {}

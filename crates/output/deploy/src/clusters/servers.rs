@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use hadr_plan::design::Placed;
+use hadr_plan::estate::names::label;
+use hadr_plan::estate::{ExistingCluster, ExistingHost};
 use serde::Serialize;
 
-use super::names::{USERS, label};
-use crate::design::Placed;
-use crate::estate::{ExistingCluster, ExistingHost};
+use super::names::USERS;
 
 /// `hadr check` reads no longer list of hosts, and each broker has a file of its own.
 const DATA_SERVERS_LISTED_MAX: u64 = 1_000;
@@ -36,18 +37,17 @@ const WITHOUT_SERVER: [&str; 7] = [
 ];
 
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct Server {
-    pub name: String,
-    pub site: String,
+pub(crate) struct Server {
+    pub(crate) name: String,
+    pub(crate) site: String,
     /// The site's part in the design: `main`, `partner`, `witness`, `remote` or `users`.
-    pub part: &'static str,
+    pub(crate) part: &'static str,
     /// A letter, which is unique within the plan's clusters of one group.
-    pub rack: String,
+    pub(crate) rack: String,
     /// Its rack as Hadoop and Kafka name it.
-    pub location: String,
+    pub(crate) location: String,
     /// Whether the user's files name it. Otherwise its name is a placeholder.
-    pub is_own: bool,
+    pub(crate) is_own: bool,
 }
 
 /// The user's sites, by their part in the design.

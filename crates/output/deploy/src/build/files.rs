@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
-use hadr_plan::clusters::LINE_BREAK;
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
+
+use crate::clusters::LINE_BREAK;
 
 /// Templates write Hadoop's XML files as `KEY=VALUE` lines with `#` comments.
 pub(super) fn finished(path: &str, text: &str) -> String {

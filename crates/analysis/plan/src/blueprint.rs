@@ -1,0 +1,165 @@
+//! The clusters that a plan needs: their processes, settings, sizes and tenants.
+//!
+//! `hadr-deploy` puts them on named servers. Sites and applications are indexes into the lists of
+//! the [`Blueprint`].
+
+use std::collections::BTreeSet;
+
+use hadr_campaign::recovery::{FailureClass, Seconds};
+
+use crate::arithmetic::COPY_INTERVALS;
+use crate::cost::{Usage, data_server_count};
+use crate::describe::Answer;
+use crate::design::{
+    DesignParams, Explained, Placed, Setting, System, Systems, explained_settings, placement,
+};
+use crate::estate::{Configuration, EstateCluster, HostNames, Location, Measure, Target};
+use crate::finalist::{Part, kept_settings};
+use crate::setup::Third;
+
+#[derive(Clone, Debug)]
+pub struct Blueprint {
+    pub hosts: HostNames,
+    /// Whether the estate says what runs today. Otherwise production itself is yet to be built.
+    pub describes_today: bool,
+    /// The names of all sites of the estate, starting with production.
+    pub sites: Vec<String>,
+    /// The other half of the stretched clusters.
+    pub partner_site: Option<usize>,
+    /// `None` unless the witness is a site of the estate.
+    pub witness_site: Option<usize>,
+    /// In the order of the plan's applications.
+    pub applications: Vec<TenantDesign>,
+    /// The group with the most urgent application comes first.
+    pub groups: Vec<GroupDesign>,
+}
+
+#[derive(Clone, Debug)]
+pub struct TenantDesign {
+    /// Its name as a DNS label, which no other application has.
+    pub label: String,
+    pub location: Location,
+    /// The targets for the loss of a site, and for logical damage.
+    pub site_rpo: Option<Seconds>,
+    pub logical_rpo: Option<Seconds>,
+    /// In the order of its backups in the plan.
+    pub backup_sites: Vec<usize>,
+}
+
+/// A production cluster, and the clusters to which its tenants move.
+#[derive(Clone, Debug)]
+pub struct GroupDesign {
+    /// The name of the cluster in the estate, or else that of its only application.
+    pub title: String,
+    pub configuration: Configuration,
+    pub is_in_object_store: bool,
+    pub production: ClusterDesign,
+    pub remotes: Vec<ClusterDesign>,
+}
+
+#[derive(Clone, Debug)]
+pub struct ClusterDesign {
+    /// `None` in production.
+    pub remote_site: Option<usize>,
+    pub is_stretched: bool,
+    pub systems: Systems,
+    /// In order of RTO.
+    pub tenants: Vec<usize>,
+    /// The number that the plan pays for.
+    pub data_servers: u64,
+    /// Those of the whole design, in production and at the remote site.
+    pub processes: Vec<Placed>,
+    pub settings: Vec<Explained>,
+    /// The user's keys that it lacks, because their values may hold a secret.
+    pub withheld: Vec<String>,
+}
+
+pub(crate) fn of(answer: &Answer<'_>) -> Blueprint {
+    let estate = answer.search.estate;
+    let setup = &answer.finalist.candidate.setup;
+    let mut used =
+        Vec::from_iter(estate.clusters.iter().filter(|cluster| !cluster.tenants.is_empty()));
+    used.sort_by_key(|cluster| cluster.tenants[0]);
+    Blueprint {
+        hosts: estate.hosts.clone(),
+        describes_today: estate.options.describes_today,
+        sites: estate.sites.iter().map(|site| site.name.clone()).collect(),
+        partner_site: setup.partner,
+        witness_site: if let Some(Third::Listed(site)) = setup.third { Some(site) } else { None },
+        applications: answer.finalist.parts.iter().map(tenant).collect(),
+        groups: used.into_iter().map(|cluster| group(answer, cluster)).collect(),
+    }
+}
+
+fn tenant(part: &Part<'_>) -> TenantDesign {
+    let application = part.deployment.application;
+    let rpo = |class| part.targets.get(Target::of(Measure::Rpo, class)).map(Seconds);
+    TenantDesign {
+        label: application.label.clone(),
+        location: application.location.clone(),
+        site_rpo: rpo(FailureClass::Site),
+        logical_rpo: rpo(FailureClass::Logical),
+        backup_sites: part.deployment.backups().map(|(site, _)| site).collect(),
+    }
+}
+
+fn group(answer: &Answer<'_>, cluster: &EstateCluster) -> GroupDesign {
+    let estate = answer.search.estate;
+    let first_tenant = &estate.applications[cluster.tenants[0]];
+    let remote_site = |at: &usize| answer.finalist.candidate.choices[*at].remote_site();
+    let remote_sites = BTreeSet::from_iter(cluster.tenants.iter().filter_map(remote_site));
+    let remotes = remote_sites.into_iter().map(|site| design(answer, cluster, Some(site)));
+    GroupDesign {
+        title: cluster.name.as_ref().unwrap_or(&first_tenant.name).clone(),
+        configuration: estate.configurations[cluster.configuration].clone(),
+        is_in_object_store: cluster.is_in_object_store,
+        production: design(answer, cluster, None),
+        remotes: remotes.collect(),
+    }
+}
+
+/// The cluster in production, or else the one for the tenants that move to `remote_site`.
+fn design(
+    answer: &Answer<'_>,
+    cluster: &EstateCluster,
+    remote_site: Option<usize>,
+) -> ClusterDesign {
+    let estate = answer.search.estate;
+    let is_production = remote_site.is_none();
+    let deployment = |at: &usize| answer.finalist.parts[*at].deployment;
+    let mut tenants = cluster.tenants.clone();
+    tenants.retain(|at| is_production || deployment(at).choice.remote_site() == remote_site);
+    let members = Vec::from_iter(tenants.iter().map(deployment));
+
+    // The design with the strongest standby has every daemon that the others have.
+    let strongest = members.iter().max_by_key(|member| member.shape().standby);
+    let variant = strongest.expect("a cluster has a tenant").variant();
+    let mut design = estate.design(variant, COPY_INTERVALS[1]);
+    let is_used =
+        |system: &System| members.iter().any(|member| member.application.systems.has(*system));
+    design.shape.systems = match is_production {
+        true => cluster.systems,
+        false => System::ALL.into_iter().map(|row| row.0).filter(is_used).collect(),
+    };
+    design.planned.lacks_snapshots = members.iter().all(|member| !member.has_snapshots());
+
+    // A cluster that gets whole files has the design's value in the place of a redacted one.
+    let existing = &estate.configurations[cluster.configuration].existing;
+    let gets_whole_files = !is_production || existing.roles.is_empty();
+    let is_withheld = |own: &mut Setting| gets_whole_files && existing.withheld.contains(&own.key);
+    let mut own_settings = kept_settings(&design);
+    let withheld = own_settings.extract_if(.., is_withheld).map(|own| own.key).collect();
+    let design = DesignParams { settings: &own_settings, ..design };
+
+    let usages = cluster.tenants.iter().map(|at| Usage::of(&deployment(at), answer.search.costs));
+    ClusterDesign {
+        remote_site,
+        is_stretched: is_production && design.shape.is_stretched(),
+        systems: design.shape.systems,
+        tenants,
+        data_servers: data_server_count(estate, usages, remote_site),
+        processes: placement(&design),
+        settings: explained_settings(&design),
+        withheld,
+    }
+}

@@ -1,0 +1,14 @@
+//! Turns a finished plan into what an engineer builds from: real clusters with named servers, their
+//! configuration files and scripts, and the runbook.
+//!
+//! The scripts run on production servers. They come from `templates/`, whose README describes their
+//! language. This crate neither simulates nor accesses files.
+
+mod build;
+mod clusters;
+mod markdown;
+mod runbook;
+
+pub use build::{Build, FOLDER};
+pub use clusters::check_given_names;
+pub use runbook::{Wording, runbook};

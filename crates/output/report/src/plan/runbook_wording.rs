@@ -1,0 +1,43 @@
+//! Gives the runbook the phrases of the screen and the page.
+
+use hadr_campaign::recovery::Figure;
+use hadr_plan::Disaster;
+use hadr_plan::outcome::{ApplicationPlan, Limit, Plan};
+use hadr_systems::notes::Note;
+
+use super::wording::{PLAIN, number};
+use super::{Report, scenarios};
+
+impl hadr_deploy::Wording for Report<'_> {
+    fn shared(&self, plan: &Plan) -> Vec<String> {
+        PLAIN.shared(plan)
+    }
+
+    fn protection(&self, application: &ApplicationPlan) -> Vec<String> {
+        PLAIN.build(application)
+    }
+
+    fn limits(&self, limits: &[Limit]) -> Vec<String> {
+        PLAIN.limits(limits)
+    }
+
+    fn disaster(&self, disaster: Disaster) -> String {
+        PLAIN.disaster(disaster)
+    }
+
+    fn figure(&self, figure: Figure) -> String {
+        crate::compare::figures::figure(figure)
+    }
+
+    fn number(&self, value: f64) -> String {
+        number(value)
+    }
+
+    fn note(&self, note: &Note, plan: &Plan) -> String {
+        crate::notes::sentence(note, plan.applications.len())
+    }
+
+    fn compare_command(&self, application: &ApplicationPlan) -> Vec<String> {
+        scenarios::compare_command(self, application)
+    }
+}
