@@ -326,7 +326,7 @@ fn application(answer: &Answer<'_>, at: usize, bill: &ApplicationBill) -> Applic
         results: results.collect(),
         alternatives: Vec::new(),
         scenario: application.file_stem.clone(),
-        scenario_text: format!("{}\n{}", part.volumes, part.simulated),
+        scenario_text: part.design().document(&part.recovery).to_string(),
         line: application.line,
     }
 }

@@ -1,5 +1,8 @@
 //! Works out a candidate in full: its intervals, its restore queues and its scenarios.
 
+use std::cell::OnceCell;
+use std::rc::Rc;
+
 use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
 
@@ -11,7 +14,8 @@ use crate::broker_search::broker_search;
 use crate::choice::Candidate;
 use crate::constraints::{Constraints, Evidence};
 use crate::design::{
-    DesignParams, PlannedParts, REGION_KM, Setting, Timeouts, required_settings, tuned_settings,
+    DesignParams, PlannedParts, REGION_KM, RecoveryInputs, Setting, Timeouts, required_settings,
+    tuned_settings,
 };
 use crate::estate::{Estate, Measure, SITES_MAX, Targets};
 use crate::traffic::{Links, Traffic};
@@ -145,13 +149,35 @@ pub(crate) struct Part<'a> {
     pub(crate) computed: Vec<Computed>,
     /// What its design adds to the user's settings, or replaces.
     pub(crate) settings: Vec<Setting>,
-    /// The tables that affect runs. Applications with the same text share their runs.
-    pub(crate) simulated: String,
-    /// The fields that affect only the recovery arithmetic.
-    pub(crate) volumes: String,
+    pub(crate) recovery: RecoveryInputs,
+    /// With all of the user's settings, of which the scenario has only `kept_settings`.
+    design: DesignParams<'a>,
+    kept_settings: Vec<Setting>,
+    /// Most finalists are rejected before all their applications have been simulated.
+    identity: OnceCell<Identity>,
+}
+
+/// Tells scenarios apart. Different parameters can give the same scenario, so each of these is the
+/// printed form of its fields.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Identity {
+    /// Applications with the same design share their runs.
+    pub(crate) design: Rc<str>,
+    recovery: Rc<str>,
 }
 
 impl Part<'_> {
+    pub(crate) fn design(&self) -> DesignParams<'_> {
+        DesignParams { settings: &self.kept_settings, ..self.design.clone() }
+    }
+
+    pub(crate) fn identity(&self) -> &Identity {
+        self.identity.get_or_init(|| Identity {
+            design: self.design().document(&RecoveryInputs::default()).to_string().into(),
+            recovery: self.recovery.document().to_string().into(),
+        })
+    }
+
     /// What a figure may reach, if it has a target.
     pub(crate) fn limit(&self, computed: &Computed, measure: Measure) -> Option<SimDuration> {
         let target =
@@ -281,8 +307,8 @@ impl<'a> Context<'a, '_> {
         design.planned.lacks_snapshots = !deployment.has_snapshots();
         volumes.apply_to(&mut design);
 
-        let settings = kept_settings(&design);
-        let design = DesignParams { settings: &settings, ..design };
+        let kept_settings = kept_settings(&design);
+        let simulated = DesignParams { settings: &kept_settings, ..design.clone() };
 
         let computed = self.routes[at].iter().map(|&(disaster, route)| {
             let (rto, rpo, added) = Default::default();
@@ -292,7 +318,7 @@ impl<'a> Context<'a, '_> {
                 self.compute_rpo(at, &route, (&volumes, &intervals), &mut computed);
                 // After any other recovery, the clients start again with the brokers that run.
                 if route.source == Source::Production {
-                    computed.added.broker_search = broker_search(&design, disaster);
+                    computed.added.broker_search = broker_search(&simulated, disaster);
                 }
             }
             computed
@@ -302,9 +328,11 @@ impl<'a> Context<'a, '_> {
             targets: self.targets[at],
             intervals,
             computed: computed.collect(),
-            settings: required_settings(&design),
-            simulated: design.text(),
-            volumes: volumes.text(&intervals),
+            settings: required_settings(&simulated),
+            recovery: volumes.recovery_inputs(&intervals),
+            design,
+            kept_settings,
+            identity: OnceCell::new(),
         }
     }
 

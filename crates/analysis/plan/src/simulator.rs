@@ -16,8 +16,8 @@ use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::Disaster;
 use crate::arithmetic::{COPY_INTERVALS, Variant};
-use crate::design::{load_text, writes_data};
-use crate::finalist::Part;
+use crate::design::{DesignParams, RecoveryInputs, writes_data};
+use crate::finalist::{Identity, Part};
 
 /// The pause between the jobs of the main site while their latency is measured.
 const LATENCY_PACE: SimDuration = SimDuration::from_secs(1);
@@ -47,19 +47,17 @@ impl From<Diagnostic> for PlanError {
     }
 }
 
-/// The runs of one design under one disaster, from one first seed.
-type Key = (Rc<str>, Disaster, u64);
+/// A scenario or its design, a disaster, and the first seed of their runs.
+type Key<Subject> = (Subject, Disaster, u64);
 
 pub(crate) struct Simulator<'a> {
     environment: &'a Environment<'a>,
     pub(crate) vocabulary: Vocabulary,
     confidence: Confidence,
     disasters: BTreeMap<Disaster, hadr_scenario::Disaster>,
-    /// By the simulated part of a scenario.
-    runs: BTreeMap<Key, CellRuns>,
+    runs: BTreeMap<Key<Rc<str>>, CellRuns>,
     latencies: BTreeMap<Variant, Option<(String, SimDuration)>>,
-    /// By the whole scenario.
-    figures: BTreeMap<Key, Rc<CellFigures>>,
+    figures: BTreeMap<Key<Identity>, Rc<CellFigures>>,
 }
 
 impl<'a> Simulator<'a> {
@@ -82,9 +80,17 @@ impl<'a> Simulator<'a> {
         (designs.len(), self.runs.values().map(CellRuns::count).sum())
     }
 
-    fn design(&self, part: &Part<'_>, text: &str) -> Result<Scenario, PlanError> {
-        let name = &part.deployment.application.name;
-        let design = load_text(name, text, &self.vocabulary)?;
+    fn scenario(&self, part: &Part<'_>) -> Result<Scenario, PlanError> {
+        self.load(&part.deployment.application.name, &part.design(), &part.recovery)
+    }
+
+    fn load(
+        &self,
+        name: &str,
+        design: &DesignParams<'_>,
+        recovery: &RecoveryInputs,
+    ) -> Result<Scenario, PlanError> {
+        let design = design.load(name, recovery, &self.vocabulary)?;
         match self.environment.evaluator.rejection(&design) {
             None => Ok(design),
             Some(reason) => Err(PlanError::Settings(format!("{name}: {reason}"))),
@@ -110,8 +116,7 @@ impl<'a> Simulator<'a> {
         disasters: &[Disaster],
         seeds: Range<u64>,
     ) -> Result<Vec<Rc<CellFigures>>, PlanError> {
-        let whole: Rc<str> = (part.volumes.clone() + &part.simulated).into();
-        let key = |disaster: &Disaster| (whole.clone(), *disaster, seeds.start);
+        let key = |disaster: &Disaster| (part.identity().clone(), *disaster, seeds.start);
         let has_too_few = |known: &Rc<CellFigures>| (known.runs as u64) < seeds.end - seeds.start;
         let mut missing = Vec::from_iter(BTreeSet::from_iter(disasters.iter().copied()));
         missing.retain(|disaster| self.figures.get(&key(disaster)).is_none_or(has_too_few));
@@ -132,9 +137,8 @@ impl<'a> Simulator<'a> {
         seeds: Range<u64>,
     ) -> Result<Vec<CellFigures>, PlanError> {
         let evaluator = &self.environment.evaluator;
-        let design = self.design(part, &(part.volumes.clone() + &part.simulated))?;
-        let simulated: Rc<str> = part.simulated.as_str().into();
-        let key = |disaster: Disaster| (simulated.clone(), disaster, seeds.start);
+        let design = self.scenario(part)?;
+        let key = |disaster: Disaster| (part.identity().design.clone(), disaster, seeds.start);
 
         // Data volumes change only the arithmetic, so designs that differ in them share runs.
         let mut cases = Vec::new();
@@ -157,12 +161,12 @@ impl<'a> Simulator<'a> {
     /// What qualifies the figures of an application whose runs began at `first_seed`.
     pub(crate) fn notes(&self, part: &Part<'_>, first_seed: u64) -> Result<Notes, PlanError> {
         let registry = &self.environment.evaluator.registry;
-        let design = self.design(part, &(part.volumes.clone() + &part.simulated))?;
+        let design = self.scenario(part)?;
         // Without a target, no disaster is simulated.
         let mut notes = Notes::of_scenario(&design, registry);
         for name in part.computed.iter().map(|computed| computed.disaster) {
             let mut case = self.case(part, &design, name)?;
-            case.runs = self.runs[&(part.simulated.as_str().into(), name, first_seed)].clone();
+            case.runs = self.runs[&(part.identity().design.clone(), name, first_seed)].clone();
             let disaster = &self.disasters[&name].name;
             notes.extend(Notes::of_case(&case, disaster, &Targets::default(), registry));
         }
@@ -205,8 +209,9 @@ impl<'a> Simulator<'a> {
             return Ok(known.clone());
         }
 
-        let text = part.deployment.estate.design(variant, COPY_INTERVALS[2]).text();
-        let mut design = self.design(part, &text)?;
+        let name = &part.deployment.application.name;
+        let params = part.deployment.estate.design(variant, COPY_INTERVALS[2]);
+        let mut design = self.load(name, &params, &RecoveryInputs::default())?;
         for load in &mut design.loads {
             if let Arrival::Closed { pace } = &mut load.arrival {
                 *pace = LATENCY_PACE;

@@ -1,14 +1,11 @@
 //! What an application's scenario knows of the plan's volumes, bandwidths and backups.
 
-use std::fmt::Write;
-
 use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::serialize::text;
 
 use crate::arithmetic::{Deployment, Queue, Restore, Source};
 use crate::choice::Resumption;
-use crate::design::{DesignParams, System, duration_text};
+use crate::design::{BackupSchedule, DesignParams, RecoveryInputs, System};
 use crate::finalist::{Intervals, Network};
 use crate::traffic::{Crossings, Links, gbit_s};
 
@@ -95,60 +92,46 @@ impl<'a> Volumes<'a> {
         (mean / self.link_gbit_s(site)).min(1.0)
     }
 
-    /// The top-level fields of the scenario.
-    pub(crate) fn text(&self, intervals: &Intervals) -> String {
+    pub(crate) fn recovery_inputs(&self, intervals: &Intervals) -> RecoveryInputs {
         let Deployment { estate, application, choice, .. } = self.deployment;
-        let mut fields = String::new();
-        let data = [
-            ("stored_tb", Some(application.data_tb)),
-            ("written_tb_per_day", Some(application.daily_change_tb)),
-            ("restore_gbit_s", Some(self.restore_gbit_s)),
-            ("copy_gbit_s", Some(self.copy_gbit_s)),
-            ("deleted_percent", Some(estate.deleted_percent())),
-            ("replication_gbit_s", self.wan_gbit_s),
+        let mut data = vec![
+            ("stored_tb", application.data_tb),
+            ("written_tb_per_day", application.daily_change_tb),
+            ("restore_gbit_s", self.restore_gbit_s),
+            ("copy_gbit_s", self.copy_gbit_s),
+            ("deleted_percent", estate.deleted_percent()),
         ];
-        for (name, value) in data.into_iter().filter_map(|(name, value)| Some((name, value?))) {
-            let _ = writeln!(fields, "data.{name} = {}", decimal(value));
-        }
+        data.extend(self.wan_gbit_s.map(|gbit_s| ("replication_gbit_s", gbit_s)));
 
         let times = &estate.prices.recovery;
-        for (name, time) in [
+        let lead_times = vec![
             ("provision", estate.provision(choice.remote_site().unwrap_or(0))),
             ("replace_host", times.replace_host),
             ("replace_rack", times.replace_rack),
             ("rebuild_site", times.rebuild_site),
             ("detect_corruption", estate.options.detect_corruption),
-        ] {
-            let _ = writeln!(fields, "recovery.{name} = {}", text(&duration_text(time)));
-        }
-        if choice.resumption == Resumption::ColdSite {
-            fields.push_str("recovery.cold_standby = \"remote\"\n");
-        }
+        ];
 
         let local = choice.has_local_backups.then(|| self.backup(0, intervals.local_backups, true));
         let remote = choice
             .remote_backups
-            .map(|it| self.backup(it.site, intervals.remote_backups, it.is_immutable));
-        let lines = String::from_iter(local.into_iter().chain(remote));
-        if lines.is_empty() { fields } else { format!("{fields}backup = [\n{lines}]\n") }
+            .map(|remote| self.backup(remote.site, intervals.remote_backups, remote.is_immutable));
+        RecoveryInputs {
+            data,
+            lead_times,
+            has_cold_standby: choice.resumption == Resumption::ColdSite,
+            backups: local.into_iter().chain(remote).collect(),
+        }
     }
 
-    fn backup(&self, site: usize, interval: SimDuration, is_immutable: bool) -> String {
+    fn backup(&self, site: usize, interval: SimDuration, is_immutable: bool) -> BackupSchedule {
         let name = match Some(site) {
             Some(0) => "main",
             own if own == self.partner => "partner",
             own if own == self.remote => "remote",
             Some(_) | None => "off-site",
         };
-        let [interval, retention] = [interval, self.deployment.retention(site)].map(duration_text);
-        format!(
-            "    {{ site = {name:?}, interval = {interval:?}, retention = {retention:?}, \
-             immutable = {is_immutable} }},\n"
-        )
+        let retention = self.deployment.retention(site);
+        BackupSchedule { site: name, interval, retention, is_immutable }
     }
-}
-
-/// With at most six decimals, which scenarios accept.
-fn decimal(value: f64) -> String {
-    format!("{value:.6}").trim_end_matches('0').trim_end_matches('.').to_owned()
 }

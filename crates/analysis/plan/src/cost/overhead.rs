@@ -9,7 +9,7 @@ use hadr_scenario::{Scenario, Vocabulary};
 use crate::PlanError;
 use crate::arithmetic::{COPY_INTERVALS, Deployment, Variant};
 use crate::choice::Choice;
-use crate::design::{DesignParams, Home, Shape, Standby, Timeouts, load_text};
+use crate::design::{DesignParams, Home, RecoveryInputs, Shape, Standby, Timeouts};
 use crate::estate::{Estate, Tools};
 use crate::setup::SiteSetup;
 
@@ -56,7 +56,7 @@ impl Costs {
         Costs::with(estate, |name, variant| {
             let design =
                 DesignParams { settings: &[], ..estate.design(variant, COPY_INTERVALS[1]) };
-            let scenario = load_text(name, &design.text(), vocabulary)?;
+            let scenario = design.load(name, &RecoveryInputs::default(), vocabulary)?;
             Ok(count(&scenario, variant.shape, &estate.prices))
         })
     }

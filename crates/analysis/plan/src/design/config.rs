@@ -1,11 +1,11 @@
 //! The daemon and client settings of a design.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::serialize::text;
+use toml_edit::{Item, Table, Value, value};
 
+use super::layout::{insert_explained, parent_table, remarked};
 use super::topology::user_groups;
 use super::{DesignParams, Home, System, Systems, Timeouts};
 
@@ -398,69 +398,73 @@ pub(crate) fn required_settings(design: &DesignParams<'_>) -> Vec<Setting> {
     added.map(|it| it.setting).collect()
 }
 
-pub(super) fn sections(design: &DesignParams<'_>) -> String {
-    let config = config(design);
-    let sections = config.0.iter().map(|(section, keys)| {
-        let (mut table, mut last_why) = (format!("[config.{section}]\n"), "");
-        for (key, value, why) in keys {
-            if !why.is_empty() && *why != std::mem::replace(&mut last_why, why) {
-                let _ = writeln!(table, "# {why}");
+pub(super) fn add_sections(document: &mut Table, design: &DesignParams<'_>) {
+    for (section, settings) in config(design).0 {
+        let mut table = Table::new();
+        let mut last_why = "";
+        for (key, text, why) in settings {
+            if why.is_empty() || why == last_why {
+                table[&key] = value(typed(text));
+            } else {
+                insert_explained(&mut table, &key, typed(text), why);
+                last_why = why;
             }
-            let _ = writeln!(table, "{} = {}", key_text(key), value_text(value));
         }
-        table
-    });
-    Vec::from_iter(sections).join("\n")
+        document["config"].or_insert(parent_table().into())[section] = table.into();
+    }
 }
 
-/// Quotes the name, so that it cannot clash with a key of which it is a prefix.
-fn key_text(key: &str) -> String {
-    if key.contains('.') { text(key) } else { key.to_owned() }
-}
-
-fn value_text(value: &str) -> String {
-    let is_number = value.parse::<u32>().is_ok_and(|number| number.to_string() == value);
-    if is_number || ["true", "false"].contains(&value) { value.to_owned() } else { text(value) }
+/// Upstream's values are all text, but numbers and flags read better without quotes.
+fn typed(text: String) -> Value {
+    match (text.parse::<u32>(), text.parse::<bool>()) {
+        // A number such as 007 must keep its spelling.
+        (Ok(number), _) if number.to_string() == text => i64::from(number).into(),
+        (_, Ok(flag)) => flag.into(),
+        _ => text.into(),
+    }
 }
 
 /// The settings of single replication jobs and failover controllers.
-pub(super) fn overrides(design: &DesignParams<'_>) -> String {
-    let (shape, mut tables) = (&design.shape, Vec::new());
+pub(super) fn add_overrides(document: &mut Table, design: &DesignParams<'_>) {
+    let shape = &design.shape;
     if shape.standby.is_none() {
-        return String::new();
+        return;
     }
 
+    let mut overrides = parent_table();
+    let mut set = |process: &str, key: &str, item: Item| {
+        overrides[process].or_insert(toml_edit::table())[key] = item;
+    };
     let copies = |system| shape.is_replicated() && shape.systems.has(system);
-    let is_one_way = !shape.is_active_active();
-    let mut add = |process: &str, keys: &str| tables.push(format!("[override.{process}]\n{keys}"));
     if copies(System::Hdfs) {
-        let waits =
-            if is_one_way { "hadr.distcp.interval = 0     # until a failback\n" } else { "" };
-        add("distcp1", "hadr.distcp.source = \"main\"\n");
-        add("distcp2", &format!("hadr.distcp.source = \"remote\"\n{waits}"));
+        set("distcp1", "hadr.distcp.source", value("main"));
+        set("distcp2", "hadr.distcp.source", value("remote"));
     }
-    if copies(System::Hbase) && is_one_way {
-        add("hbasepeer2", "hadr.hbase-replication.enabled = false      # until a failback\n");
-    }
-    if copies(System::Kafka) && is_one_way {
-        add("mirror2", "hadr.mirrormaker.enabled = false      # until a failback\n");
+    let jobs_back = [
+        (System::Hdfs, "distcp2", "hadr.distcp.interval", Value::from(0)),
+        (System::Hbase, "hbasepeer2", "hadr.hbase-replication.enabled", false.into()),
+        (System::Kafka, "mirror2", "hadr.mirrormaker.enabled", false.into()),
+    ];
+    for (system, process, key, off) in jobs_back {
+        if copies(system) && !shape.is_active_active() {
+            set(process, key, remarked(off, "until a failback"));
+        }
     }
 
     let orders = &["main,remote", "remote,main"][..user_groups(design).len()];
     let scripts = orders.iter().filter(|_| shape.is_automatic()).map(|order| (*order, false));
     let controllers = scripts.chain(orders.iter().map(|order| (*order, true)));
     for (index, (order, is_manual)) in controllers.enumerate() {
-        let mut keys = format!("hadr.site-failover.nameservices = {order:?}\n");
+        let mut keys = Table::from_iter([("hadr.site-failover.nameservices", order)]);
         if !is_manual {
-            keys.push_str(
-                "hadr.site-failover.manual = false\n\
-                 # Otherwise a monitor that is cut off from a healthy site would move its users.\n\
-                 hadr.site-failover.second-opinion = true\n",
-            );
+            keys["hadr.site-failover.manual"] = value(false);
+            let why =
+                "Otherwise a monitor that is cut off from a healthy site would move its users.";
+            insert_explained(&mut keys, "hadr.site-failover.second-opinion", true.into(), why);
         } else if order == orders[0] && shape.systems.has(System::Metastore) {
-            keys.push_str("hadr.site-failover.databases = \"db2,db3\"\n");
+            keys["hadr.site-failover.databases"] = value("db2,db3");
         }
-        add(&format!("operations{}", index + 1), &keys);
+        overrides[&format!("operations{}", index + 1)] = keys.into();
     }
-    tables.join("\n")
+    document["override"] = overrides.into();
 }

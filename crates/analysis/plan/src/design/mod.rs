@@ -1,22 +1,28 @@
 //! Generates the scenario of a DR design, for `hadr plan` and `hadr assess --dr`.
 //!
-//! Sites and racks have the names that the built-in disasters target. The text includes no other
-//! file, so that it can be read and edited by itself.
+//! Sites and racks have the names that the built-in disasters target. The document includes no
+//! other file, so that a user can read and edit it by itself.
 
 mod config;
+mod layout;
 mod procedure;
 mod real_keys;
+mod recovery;
 mod systems;
+#[cfg(test)]
+mod tests;
 mod topology;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 use serde::Serialize;
+use toml_edit::DocumentMut;
 
 pub use self::config::{Explained, KERBEROS_KEYS, Setting};
 pub(crate) use self::config::{explained_settings, required_settings, tuned_settings};
 pub(crate) use self::procedure::writes_data;
 pub use self::real_keys::real_settings;
+pub use self::recovery::{BackupSchedule, RecoveryInputs};
 pub use self::systems::{System, Systems};
 pub use self::topology::Placed;
 pub(crate) use self::topology::{data_servers_min, placement};
@@ -180,18 +186,34 @@ pub struct PlannedParts {
 }
 
 impl DesignParams<'_> {
-    /// The tables of the scenario that affect its runs. Top-level fields may precede them.
+    /// The design's scenario.
+    pub(crate) fn document(&self, recovery: &RecoveryInputs) -> DocumentMut {
+        let mut document = recovery.document();
+        procedure::add_workloads(&mut document, self);
+        procedure::add_run(&mut document, self);
+        topology::add_topology(&mut document, self);
+        config::add_sections(&mut document, self);
+        config::add_overrides(&mut document, self);
+        procedure::add_runbook(&mut document, self);
+        document
+    }
+
+    /// Loads the design's scenario in sparse mode, as `hadr compare` would load its file.
+    ///
+    /// # Errors
+    /// Fails if one of the user's settings is invalid in this design.
+    pub fn load(
+        &self,
+        name: &str,
+        recovery: &RecoveryInputs,
+        vocabulary: &Vocabulary,
+    ) -> Result<Scenario, Diagnostic> {
+        load_sparse(name, &Generated(self.document(recovery)), vocabulary)
+    }
+
+    // TEMP: assess/src/dr.rs must call `DesignParams::load`.
     pub fn text(&self) -> String {
-        let parts = [
-            procedure::workloads(self),
-            procedure::run(self),
-            topology::sites(self),
-            topology::roles(self),
-            config::sections(self),
-            config::overrides(self),
-            procedure::runbook(self),
-        ];
-        Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("\n")
+        self.document(&RecoveryInputs::default()).to_string()
     }
 
     pub(crate) const fn has_snapshots(&self) -> bool {
@@ -203,20 +225,31 @@ impl DesignParams<'_> {
     }
 }
 
-/// Loads a generated scenario in sparse mode, as `hadr compare` would.
-///
-/// # Errors
-/// Fails if one of the user's settings is invalid in this design.
-pub fn load_text(name: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Diagnostic> {
-    struct Generated<'a>(&'a str);
-    impl FileReader for Generated<'_> {
-        fn read(&self, _: &str) -> Result<Vec<u8>, String> {
-            Ok(self.0.as_bytes().to_vec())
-        }
+struct Generated(DocumentMut);
+
+impl FileReader for Generated {
+    fn read(&self, _: &str) -> Result<Vec<u8>, String> {
+        Err("a generated design includes no file".to_owned())
     }
 
+    fn generated(&self, _: &str) -> Option<&DocumentMut> {
+        Some(&self.0)
+    }
+}
+
+// TEMP: assess/src/dr.rs must call `DesignParams::load`. Then inline `load_sparse` there.
+pub fn load_text(name: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Diagnostic> {
+    let document = text.parse().expect("`DesignParams::text` gives TOML");
+    load_sparse(name, &Generated(document), vocabulary)
+}
+
+fn load_sparse(
+    name: &str,
+    generated: &Generated,
+    vocabulary: &Vocabulary,
+) -> Result<Scenario, Diagnostic> {
     let path = format!("{name}.toml");
-    match load(&path, &[], &Generated(text), vocabulary)?.document {
+    match load(&path, &[], generated, vocabulary)?.document {
         Document::Scenario(mut scenario) => {
             scenario.make_sparse();
             Ok(*scenario)
@@ -226,7 +259,7 @@ pub fn load_text(name: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scen
 }
 
 /// A duration in the largest unit that divides it, as scenarios spell it.
-pub fn duration_text(duration: SimDuration) -> String {
+fn duration_text(duration: SimDuration) -> String {
     const SECOND: u64 = 1_000_000_000;
     const UNITS: [(u64, &str); 6] = [
         (86_400 * SECOND, "d"),

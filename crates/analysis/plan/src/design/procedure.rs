@@ -1,10 +1,10 @@
 //! What happens in a design's runs: their timing, the workloads and the runbook.
 
-use std::fmt::Write;
-
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::warm_up::COPY_TIME;
+use toml_edit::{ArrayOfTables, InlineTable, Key, Table, Value, value};
 
+use super::layout::{explain_item, explained_table, one_per_line, remarked};
 use super::topology::user_groups;
 use super::{DesignParams, Home, StandbyKind, System, duration_text};
 
@@ -31,11 +31,8 @@ pub(crate) fn writes_data(service: &str) -> bool {
     own.any(|(system, .., pace)| pace.is_some() && *system != System::Metastore)
 }
 
-pub(super) fn workloads(design: &DesignParams<'_>) -> String {
-    let mut text =
-        "# The jobs in rack a give the write latency, and keep writing when their site is \
-                    isolated.\nworkload = [\n"
-            .to_owned();
+pub(super) fn add_workloads(document: &mut Table, design: &DesignParams<'_>) {
+    let mut workloads = Vec::new();
     for (system, service, rate, pace) in SERVICES {
         if !design.shape.systems.has(system) {
             continue;
@@ -46,22 +43,36 @@ pub(super) fn workloads(design: &DesignParams<'_>) -> String {
             (_, Some(_)) => user_groups(design),
             (_, None) => &["data"],
         };
-        let mut add = |arrival: String, on: &str, group: &str| {
-            let group =
-                if group.is_empty() { String::new() } else { format!(", group = {group:?}") };
-            let fields =
-                format!("service = {service:?}, clients = 1, {arrival}, on = {on:?}{group}");
-            let _ = writeln!(text, "    {{ {fields} }},");
-        };
+        let rate = format!("{}/m", rate as usize / groups.len());
         for group in groups {
-            add(format!("rate = \"{}/m\"", rate as usize / groups.len()), "site:users", group);
+            workloads.push(workload(service, ("rate", &rate), "site:users", group));
         }
-        pace.inspect(|pace| add(format!("pace = {pace:?}"), "rack:a", groups[0]));
+        workloads.extend(pace.map(|pace| workload(service, ("pace", pace), "rack:a", groups[0])));
     }
-    text + "]\n"
+
+    let mut key = Key::new("workload");
+    key.leaf_decor_mut().set_prefix(
+        "\n# The jobs in rack a give the write latency, and keep writing when their site is \
+         isolated.\n",
+    );
+    document.insert_formatted(&key, value(one_per_line(workloads)));
 }
 
-pub(super) fn run(design: &DesignParams<'_>) -> String {
+/// `arrival` is the field that says how often the client sends a request, and its value.
+fn workload(service: &str, arrival: (&str, &str), on: &str, group: &str) -> InlineTable {
+    let mut workload = InlineTable::from_iter([
+        ("service", Value::from(service)),
+        ("clients", 1.into()),
+        (arrival.0, arrival.1.into()),
+        ("on", on.into()),
+    ]);
+    if !group.is_empty() {
+        workload.insert("group", group.into());
+    }
+    workload
+}
+
+pub(super) fn add_run(document: &mut Table, design: &DesignParams<'_>) {
     let shape = &design.shape;
     let first_copy = match (shape.systems.has(System::Hdfs), shape.is_replicated()) {
         (true, true) => design.copy_interval,
@@ -75,57 +86,68 @@ pub(super) fn run(design: &DesignParams<'_>) -> String {
         // It outlasts `long-isolation`, after which the mirrors must still deliver their backlog.
         Some(_) => "4h",
     };
-    let mut text = format!(
-        "[run]\nwarm_up = {warm_up:?}       # covers the first copy\nhorizon = {horizon:?}\n\
-         stability = \"2m\"        # the slowest workload sends a request every 20 s\n\
-         outage_threshold = \"5s\"\n\n[sizes]\n"
-    );
+    let run = Table::from_iter([
+        ("warm_up", remarked(warm_up, "covers the first copy")),
+        ("horizon", value(horizon)),
+        ("stability", remarked("2m", "the slowest workload sends a request every 20 s")),
+        ("outage_threshold", value("5s")),
+    ]);
+    document["run"] = run.into();
+
     let sizes = [
-        (shape.systems.has_namenodes(), "namespace-blocks = 1_000_000\n"),
-        (shape.systems.has(System::Kafka), "kafka-partitions = 3\n"),
-        (shape.systems.has(System::Kudu), "kudu-tablets = 1\n"),
+        shape.systems.has_namenodes().then_some(("namespace-blocks", 1_000_000)),
+        shape.systems.has(System::Kafka).then_some(("kafka-partitions", 3)),
+        shape.systems.has(System::Kudu).then_some(("kudu-tablets", 1)),
     ];
-    text.extend(sizes.into_iter().filter(|(applies, _)| *applies).map(|(_, size)| size));
+    document["sizes"] = Table::from_iter(sizes.into_iter().flatten()).into();
 
     if shape.home != Home::SingleSite && shape.systems.has_namenodes() {
-        text.push_str(
-            "\n# Operators keep the active NameNode in the main site.\n[[fault]]\n\
-             kind = \"admin\"\ncommand = \"haadmin-failover\"\ntarget = \"nn1\"\n\
-             arguments = [\"nn2\", \"nn1\"]\nat = \"0s\"\n",
-        );
+        let mut failover = explained_table("Operators keep the active NameNode in the main site.");
+        failover.extend([
+            ("kind", Value::from("admin")),
+            ("command", "haadmin-failover".into()),
+            ("target", "nn1".into()),
+            ("arguments", Value::from_iter(["nn2", "nn1"])),
+            ("at", "0s".into()),
+        ]);
+        document["fault"] = ArrayOfTables::from_iter([failover]).into();
     }
-    text
 }
 
-pub(super) fn runbook(design: &DesignParams<'_>) -> String {
-    let Some(standby) = design.shape.standby else { return String::new() };
-    let [prepare, restart] =
-        [design.operators.preparation(), design.operators.restart_clients].map(duration_text);
-    let mut preparations = String::new();
-    if standby.kind == StandbyKind::Cold {
-        for work in ["order the servers", "install the software", "start the services"] {
-            let step = format!("{{ action = \"prepare\", duration = {prepare:?} }}");
-            let _ = writeln!(preparations, "    {step},     # {work}");
+pub(super) fn add_runbook(document: &mut Table, design: &DesignParams<'_>) {
+    let Some(standby) = design.shape.standby else { return };
+    let preparation = duration_text(design.operators.preparation());
+    let restart = duration_text(design.operators.restart_clients);
+    let step = |action: &str, fields: &[(&str, &str)]| {
+        InlineTable::from_iter([("action", action)].into_iter().chain(fields.iter().copied()))
+    };
+
+    let cold_start: &[&str] = match standby.kind {
+        StandbyKind::Cold => {
+            &["Order the servers.", "Install the software.", "Start the services."]
         }
+        StandbyKind::Warm | StandbyKind::Active => &[],
+    };
+    let preparations = cold_start.iter().map(|_| step("prepare", &[("duration", &preparation)]));
+    let mut failover = one_per_line(preparations.chain([
+        step("fence", &[("timeout", "10s"), ("on_failure", "continue")]),
+        step("promote", &[]),
+        step("redirect", &[]),
+        step("restart-clients", &[("duration", &restart)]),
+    ]));
+    let on_fence = "A destroyed site cannot confirm. It is fenced when it returns.";
+    for (index, comment) in cold_start.iter().chain([&on_fence]).enumerate() {
+        explain_item(&mut failover, index, comment);
     }
-    format!(
-        r#"[runbook]
-failover = [
-{preparations}    # A destroyed site cannot confirm. It is fenced when it returns.
-    {{ action = "fence", timeout = "10s", on_failure = "continue" }},
-    {{ action = "promote" }},
-    {{ action = "redirect" }},
-    {{ action = "restart-clients", duration = {restart:?} }},
-]
-failback = [
-    {{ action = "catch-up", duration = "1m" }},
-    {{ action = "promote", duration = "1m" }},
-    {{ action = "stop-writers", duration = "1m" }},
-    {{ action = "catch-up", duration = "10s", timeout = "15m" }},
-    {{ action = "verify", duration = "10s" }},
-    {{ action = "redirect", duration = "10s" }},
-    {{ action = "restart-clients", duration = {restart:?} }},
-]
-"#
-    )
+
+    let failback = one_per_line([
+        step("catch-up", &[("duration", "1m")]),
+        step("promote", &[("duration", "1m")]),
+        step("stop-writers", &[("duration", "1m")]),
+        step("catch-up", &[("duration", "10s"), ("timeout", "15m")]),
+        step("verify", &[("duration", "10s")]),
+        step("redirect", &[("duration", "10s")]),
+        step("restart-clients", &[("duration", &restart)]),
+    ]);
+    document["runbook"] = Table::from_iter([("failover", failover), ("failback", failback)]).into();
 }

@@ -1,16 +1,17 @@
 //! The sites of a design, and the placement of its daemons.
 
-use std::fmt::Write;
-
 use hadr_campaign::whole;
+use toml_edit::{ArrayOfTables, InlineTable, Item, Table, Value, value};
 
-use super::{DesignParams, Home, System, Systems, duration_text, one_way_latency};
+use super::layout::{explained_table, insert_explained, one_per_line, parent_table, remarked};
+use super::{DesignParams, Home, Standby, System, Systems, duration_text, one_way_latency};
 
 /// The distance of the users and of all sites without one of their own, if no site is farther.
 const USERS_KM: u64 = 100;
+const LINE_WIDTH: usize = 100;
 
 /// The racks of one cluster.
-struct Cluster {
+struct ClusterRacks {
     group: &'static str,
     /// Of ZooKeeper and the JournalNodes.
     quorum: &'static [&'static str],
@@ -24,8 +25,8 @@ struct Cluster {
     jobs: &'static str,
 }
 
-impl Cluster {
-    const REMOTE: Cluster = Cluster {
+impl ClusterRacks {
+    const REMOTE: ClusterRacks = ClusterRacks {
         group: "remote",
         quorum: &["d", "e", "f"],
         voters: &["d", "e", "f"],
@@ -36,11 +37,11 @@ impl Cluster {
         jobs: "f",
     };
 
-    fn home(design: &DesignParams<'_>) -> Cluster {
+    fn home(design: &DesignParams<'_>) -> ClusterRacks {
         let group = if design.shape.standby.is_some() { "main" } else { "data" };
         match design.shape.home {
             // With one DataNode per rack, a rack loss would leave too few for three replicas.
-            Home::SingleSite => Cluster {
+            Home::SingleSite => ClusterRacks {
                 group,
                 quorum: &["a", "b", "c"],
                 voters: &["a", "b", "c"],
@@ -51,7 +52,7 @@ impl Cluster {
                 jobs: "c",
             },
             // Each site is one rack, so that HDFS and Kafka place replicas in both.
-            Home::Stretched { .. } => Cluster {
+            Home::Stretched { .. } => ClusterRacks {
                 group,
                 quorum: &["a", "b", "w", "a", "b"],
                 voters: &["a", "b", "w"],
@@ -61,7 +62,7 @@ impl Cluster {
                 tablet_servers: &["a", "b", "w", "a", "b", "w"],
                 jobs: "w",
             },
-            Home::ThreeRegions { .. } => Cluster {
+            Home::ThreeRegions { .. } => ClusterRacks {
                 group,
                 quorum: &["a", "b", "c", "g", "w"],
                 voters: &["a", "b", "c", "g", "w"],
@@ -86,77 +87,109 @@ pub(crate) const fn data_servers_min(systems: Systems, is_stretched: bool) -> [u
     }
 }
 
-pub(super) fn sites(design: &DesignParams<'_>) -> String {
+struct Site {
+    name: &'static str,
+    region: &'static str,
+    racks: &'static [&'static str],
+    /// From the main site, if the design sets it.
+    km: Option<u64>,
+}
+
+impl Site {
+    fn table(&self) -> InlineTable {
+        let mut table = InlineTable::from_iter([("name", self.name), ("region", self.region)]);
+        if !self.racks.is_empty() {
+            table.insert("racks", self.racks.iter().copied().collect());
+        }
+        table
+    }
+}
+
+fn sites(design: &DesignParams<'_>) -> Vec<Site> {
     let shape = &design.shape;
+    let site = |name, region, racks, km| Site { name, region, racks, km };
     let region = |km, own| if km <= design.region_km { "home" } else { own };
-    let mut sites: Vec<(&str, &str, &[&str], Option<u64>)> = match shape.home {
-        Home::SingleSite => vec![("main", "home", &["a", "b", "c"], None)],
+    let mut sites = match shape.home {
+        Home::SingleSite => vec![site("main", "home", &["a", "b", "c"][..], None)],
         Home::Stretched { km } => vec![
-            ("main", "home", &["a"], None),
-            ("partner", region(km, "second"), &["b"], Some(km)),
+            site("main", "home", &["a"], None),
+            site("partner", region(km, "second"), &["b"], Some(km)),
         ],
         Home::ThreeRegions { km } => vec![
-            ("main", "home", &["a"], None),
-            ("partner", "home", &["b"], None),
-            ("second", "second", &["c"], Some(km)),
-            ("second-partner", "second", &["g"], Some(km)),
+            site("main", "home", &["a"], None),
+            site("partner", "home", &["b"], None),
+            site("second", "second", &["c"], Some(km)),
+            site("second-partner", "second", &["g"], Some(km)),
         ],
     };
     match (shape.standby, design.backup_site_km) {
-        (Some(it), _) => {
-            sites.push(("remote", region(it.km, "away"), &["d", "e", "f"], Some(it.km)))
+        (Some(Standby { km, .. }), _) => {
+            sites.push(site("remote", region(km, "away"), &["d", "e", "f"], Some(km)));
         }
-        (None, Some(km)) => sites.push(("remote", region(km, "away"), &[], None)),
+        (None, Some(km)) => sites.push(site("remote", region(km, "away"), &[], None)),
         (None, None) => {}
     }
     if shape.has_witness() {
         let km = design.witness_km;
-        sites.push(("witness", region(km, "third"), &["w"], Some(km)));
+        sites.push(site("witness", region(km, "third"), &["w"], Some(km)));
     }
+    sites.push(site("users", "users", &[], None));
+    sites
+}
 
-    let mut text =
-        "# Users are in a region of their own, so that no disaster stops them.\n".to_owned();
-    text.push_str("[topology]\nsite = [\n");
-    for (name, region, racks, _) in &sites {
-        let racks = if racks.is_empty() { String::new() } else { format!(", racks = {racks:?}") };
-        let _ = writeln!(text, "    {{ name = {name:?}, region = {region:?}{racks} }},");
+pub(super) fn add_topology(document: &mut Table, design: &DesignParams<'_>) {
+    let sites = sites(design);
+    let mut topology =
+        explained_table("Users are in a region of their own, so that no disaster stops them.");
+    topology["site"] = value(one_per_line(sites.iter().map(Site::table)));
+    if design.shape.systems.has(System::Hbase) {
+        let restart = ["hbase-master", "hbase-regionserver"].map(|role| (role, "systemd"));
+        let why = "HBase's daemons exit by design when their session expires.";
+        insert_explained(&mut topology, "restart", Value::from_iter(restart), why);
     }
-    text.push_str("    { name = \"users\", region = \"users\" },\n]\n");
-    if shape.systems.has(System::Hbase) {
-        text.push_str("# HBase's daemons exit by design when their session expires.\n");
-        text.push_str(
-            "restart = { hbase-master = \"systemd\", hbase-regionserver = \"systemd\" }\n",
-        );
-    }
+    topology["roles"] = all_roles(design).table().into();
+    document["topology"] = topology.into();
+    document["network"] = network(design, &sites).into();
+}
 
+fn network(design: &DesignParams<'_>, sites: &[Site]) -> Table {
     // Only distances from the main site are known. Other pairs get the longest of them.
-    let farthest = sites.iter().filter_map(|site| site.3).fold(USERS_KM, u64::max);
-    let _ = write!(text, "\n[network.wan]\n{}", latency(farthest));
-    for (name, km) in sites.iter().filter_map(|site| Some((site.0, site.3?))) {
+    let farthest = sites.iter().filter_map(|site| site.km).fold(USERS_KM, u64::max);
+    let mut network = parent_table();
+    network["wan"] = Table::from_iter(latency(farthest)).into();
+
+    let mut pairs = ArrayOfTables::new();
+    for (name, km) in sites.iter().filter_map(|site| Some((site.name, site.km?))) {
         let gbit_s = match name {
             "partner" => design.planned.partner_gbit_s,
             "remote" => design.planned.remote_gbit_s,
             // A witness stores data only for Kudu, and then has a link like the partner's.
-            _ => design.planned.partner_gbit_s.filter(|_| shape.systems.has(System::Kudu)),
+            _ => design.planned.partner_gbit_s.filter(|_| design.shape.systems.has(System::Kudu)),
         };
         if km != farthest || km <= design.region_km || gbit_s.is_some() {
-            let _ = write!(text, "\n[[network.pair]]\nbetween = [\"main\", {name:?}]\n");
-            text.push_str(&latency(km));
-            text.extend(gbit_s.map(bandwidth));
+            let mut pair = Table::from_iter([("between", Value::from_iter(["main", name]))]);
+            pair.extend(latency(km).into_iter().chain(gbit_s.map(bandwidth)));
+            pairs.push(pair);
         }
     }
-    text
+    // An empty list would be in the document's hash, but not in its file.
+    if !pairs.is_empty() {
+        network["pair"] = pairs.into();
+    }
+    network
 }
 
-fn latency(km: u64) -> String {
+fn latency(km: u64) -> [(&'static str, Item); 2] {
     let least = one_way_latency(km);
-    let [least, excess] = [least, least.scaled(1, 25)].map(duration_text);
-    format!("latency_min = {least:?}      # {km} km\nlatency_excess_mean = {excess:?}\n")
+    [
+        ("latency_min", remarked(duration_text(least), &format!("{km} km"))),
+        ("latency_excess_mean", value(duration_text(least.scaled(1, 25)))),
+    ]
 }
 
-fn bandwidth(gbit_s: f64) -> String {
-    let bytes_s = whole(gbit_s * 125e6);
-    format!("bandwidth = {bytes_s}      # bytes per second: the link delivers {gbit_s:.3} Gbit/s\n")
+fn bandwidth(gbit_s: f64) -> (&'static str, Item) {
+    let comment = format!("bytes per second: the link delivers {gbit_s:.3} Gbit/s");
+    ("bandwidth", remarked(whole(gbit_s * 125e6).cast_signed(), &comment))
 }
 
 /// Processes of one role, which are placed round-robin on the targets in `on`.
@@ -167,18 +200,18 @@ struct Entry {
 }
 
 impl Entry {
-    fn text(&self) -> String {
-        let Entry { count, on, group } = self;
-        let mut text = format!("{{ count = {count}");
-        match &on[..] {
-            [] => {}
-            [one] => text.push_str(&format!(", on = {one:?}")),
-            _ => text.push_str(&format!(", on = {on:?}")),
+    fn table(&self) -> InlineTable {
+        let mut table = InlineTable::from_iter([("count", self.count as i64)]);
+        let on = match &self.on[..] {
+            [] => None,
+            [target] => Some(Value::from(target)),
+            targets => Some(Value::from_iter(targets)),
+        };
+        table.extend(on.map(|on| ("on", on)));
+        if !self.group.is_empty() {
+            table.insert("group", Value::from(&self.group));
         }
-        if !group.is_empty() {
-            text.push_str(&format!(", group = {group:?}"));
-        }
-        text + " }"
+        table
     }
 }
 
@@ -214,16 +247,18 @@ impl Roles {
         self.add(role, count, &["site:users".to_owned()], group);
     }
 
-    fn text(&self) -> String {
-        let mut text = "[topology.roles]\n".to_owned();
-        for (role, entries) in &self.0 {
-            let entries = Vec::from_iter(entries.iter().map(Entry::text));
-            let _ = match &entries[..] {
-                [one] if role.len() + one.len() < 98 => writeln!(text, "{role} = {one}"),
-                _ => writeln!(text, "{role} = [\n    {},\n]", entries.join(",\n    ")),
+    fn table(&self) -> Table {
+        let roles = self.0.iter().map(|(role, entries)| {
+            let entries = Vec::from_iter(entries.iter().map(Entry::table));
+            let value = match &entries[..] {
+                [only] if format!("{role} = {only}").len() <= LINE_WIDTH => {
+                    Value::from(only.clone())
+                }
+                _ => one_per_line(entries).into(),
             };
-        }
-        text
+            (*role, value)
+        });
+        roles.collect()
     }
 }
 
@@ -252,21 +287,18 @@ pub(crate) fn placement(design: &DesignParams<'_>) -> Vec<Placed> {
     processes
 }
 
-pub(super) fn roles(design: &DesignParams<'_>) -> String {
-    all_roles(design).text()
-}
-
 fn all_roles(design: &DesignParams<'_>) -> Roles {
-    let (mut roles, home) = (Roles::default(), Cluster::home(design));
+    let mut roles = Roles::default();
+    let home = ClusterRacks::home(design);
     let is_spread = design.shape.home != Home::SingleSite;
     add_cluster(&mut roles, design, &home, 0, is_spread);
     if design.shape.standby.is_some() {
         // Topics have the same replication factor in both clusters.
-        let brokers = if is_spread { &["d", "e", "f", "d"] } else { Cluster::REMOTE.brokers };
+        let brokers = if is_spread { &["d", "e", "f", "d"] } else { ClusterRacks::REMOTE.brokers };
         add_cluster(
             &mut roles,
             design,
-            &Cluster { brokers, ..Cluster::REMOTE },
+            &ClusterRacks { brokers, ..ClusterRacks::REMOTE },
             home.datanodes.len(),
             false,
         );
@@ -288,11 +320,11 @@ fn all_roles(design: &DesignParams<'_>) -> Roles {
 fn add_cluster(
     roles: &mut Roles,
     design: &DesignParams<'_>,
-    cluster: &Cluster,
+    cluster: &ClusterRacks,
     datanodes_before: usize,
     is_spread: bool,
 ) {
-    let (systems, Cluster { group, masters, .. }) = (design.shape.systems, cluster);
+    let (systems, ClusterRacks { group, masters, .. }) = (design.shape.systems, cluster);
     // The Metastores have no group, and must find the only cluster.
     let shared = if design.shape.standby.is_some() { group } else { "" };
     let numbers = Vec::from_iter((1..=cluster.datanodes.len()).map(|at| datanodes_before + at));
@@ -346,7 +378,7 @@ fn add_cluster(
 /// (docs/upstream-bugs/README.md), so each half of a spread cluster gets its own.
 fn add_impala(
     roles: &mut Roles,
-    cluster: &Cluster,
+    cluster: &ClusterRacks,
     numbers: &[usize],
     group: &str,
     is_spread: bool,
@@ -373,10 +405,10 @@ pub(super) fn user_groups(design: &DesignParams<'_>) -> &'static [&'static str] 
 
 /// The rack from which a script can still act when the main site is gone.
 fn controller_rack(design: &DesignParams<'_>) -> &'static str {
-    if design.shape.has_witness() { "w" } else { Cluster::REMOTE.jobs }
+    if design.shape.has_witness() { "w" } else { ClusterRacks::REMOTE.jobs }
 }
 
-fn add_site_failover(roles: &mut Roles, design: &DesignParams<'_>, home: &Cluster) {
+fn add_site_failover(roles: &mut Roles, design: &DesignParams<'_>, home: &ClusterRacks) {
     let (shape, groups) = (&design.shape, user_groups(design));
     for group in groups {
         if shape.systems.has_namenodes() {
@@ -422,7 +454,7 @@ fn add_replication(roles: &mut Roles, design: &DesignParams<'_>) {
     }
 }
 
-fn add_metastore(roles: &mut Roles, design: &DesignParams<'_>, home: &Cluster) {
+fn add_metastore(roles: &mut Roles, design: &DesignParams<'_>, home: &ClusterRacks) {
     let shape = &design.shape;
     let remote: &[&str] = if shape.standby.is_some() { &["d", "e"] } else { &[] };
     roles.in_racks("metastore", &[home.masters, remote].concat(), "");
