@@ -56,7 +56,6 @@ pub struct Planner {
 
 /// The result of [`Planner::run`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PlanReport {
     /// Whether a plan meets the targets. `None` if the runs cannot tell.
     pub has_plan: Option<bool>,

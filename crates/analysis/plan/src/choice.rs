@@ -247,3 +247,11 @@ pub(crate) struct Candidate {
     pub(crate) choices: Vec<Choice>,
     pub(crate) annual_cost: u64,
 }
+
+/// Whether each cluster is stretched for all of its tenants or for none.
+pub(crate) fn tenants_agree(estate: &Estate, choices: &[Choice]) -> bool {
+    let is_stretched = |at: &usize| choices[*at].is_stretched;
+    estate.clusters.iter().all(|cluster| {
+        cluster.tenants.iter().all(is_stretched) || !cluster.tenants.iter().any(is_stretched)
+    })
+}

@@ -152,6 +152,10 @@ pub(crate) fn relax(search: &Search<'_>, own: &[Targets]) -> Relaxation {
         return Relaxation { targets: None, clashes };
     }
     let targets = tightened(search, own, targets);
+    for (at, target, limit) in (0..own.len()).flat_map(|at| members_of(at, &targets[at])) {
+        let asked = own[at].get(target);
+        assert!(asked.is_some_and(|asked| asked <= limit), "a relaxed target is no stricter");
+    }
 
     let asked = search.estate.first_copy().into_iter();
     let steps = asked.flat_map(|limit| [vec![limit], ladder(Measure::FirstCopy, limit)].concat());

@@ -1,7 +1,7 @@
 //! A search without pruning, against which tests check the real one.
 
 use crate::arithmetic::Deployment;
-use crate::choice::{Candidate, Choice};
+use crate::choice::{Candidate, Choice, tenants_agree};
 use crate::constraints::Constraints;
 use crate::cost::{self, Bill, Costs};
 use crate::design::Timeouts;
@@ -49,15 +49,13 @@ pub(crate) fn all_candidates(estate: &Estate, costs: &Costs) -> Vec<Candidate> {
     for setup in &SiteSetup::all(estate, &[Timeouts::Default, Timeouts::Tuned]) {
         let options = estate.applications.iter().map(|it| Choice::all(estate, it, setup));
         for choices in product(options) {
-            let tenants_agree = estate.clusters.iter().all(|cluster| {
-                let is_stretched = |at: &usize| choices[*at].is_stretched;
-                cluster.tenants.iter().all(is_stretched)
-                    || !cluster.tenants.iter().any(is_stretched)
-            });
+            if !tenants_agree(estate, &choices) {
+                continue;
+            }
             let deployments = Deployment::all(estate, setup, &choices);
             let rates =
                 (0..Links::default().len()).map(|site| sufficient_rates(&deployments, site));
-            for links in product(rates).into_iter().filter(|_| tenants_agree) {
+            for links in product(rates) {
                 let links = std::array::from_fn(|site| links[site]);
                 let mut candidate =
                     Candidate { setup: *setup, links, choices: choices.clone(), annual_cost: 0 };

@@ -403,14 +403,6 @@ pub struct Measured {
     pub added_to_scenario: Seconds,
 }
 
-impl Measured {
-    /// The time of the phases with one basis.
-    pub fn time_of(&self, basis: Basis) -> Seconds {
-        let own = self.phases.iter().filter(|phase| phase.basis == basis);
-        own.fold(Seconds::default(), |sum, phase| Seconds(sum.0.saturating_add(phase.s.0)))
-    }
-}
-
 #[derive(Clone, Debug, Serialize)]
 pub struct Phase {
     pub name: String,

@@ -321,6 +321,11 @@ impl Planner<'_> {
         };
 
         let least_cost = possible.candidate.map(|candidate| candidate.annual_cost);
+        // Firm constraints are among those that the winner had to meet, so they cannot exclude it.
+        if let Some(winner) = winner.as_ref().filter(|_| status == Status::Planned) {
+            let is_bound = least_cost.is_some_and(|least| least <= winner.candidate.annual_cost);
+            assert!(is_bound || !possible.is_complete, "a complete search finds the least cost");
+        }
         let has_provisional_miss = self.rule.max_runs.is_none()
             && self.rejected.iter().any(|it| it.verdict == TargetVerdict::ProvisionallyMissed);
         let first_fresh_seed = self.rule.fresh_seeds(0).start;

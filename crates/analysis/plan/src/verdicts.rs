@@ -193,6 +193,11 @@ fn add_fresh_runs(
             }
         }
     }
+
+    for (figures, verdict) in results.iter().flat_map(|passed| &passed.cells) {
+        assert!(rule.runs <= figures.own.runs as u64, "every verdict rests on the fresh runs");
+        assert!(*verdict <= TargetVerdict::ProvisionallyMet, "a confirmed plan misses no target");
+    }
     Ok(results)
 }
 

@@ -36,7 +36,7 @@ use crate::Protection;
 use crate::design::{Operators, REGION_KM, Setting, Systems};
 
 pub(crate) const SITES_MAX: usize = 6;
-pub const APPLICATIONS_MAX: usize = 50;
+const APPLICATIONS_MAX: usize = 50;
 
 /// An estate with its prices and settings. Its lists are sorted, so that the order in the file
 /// changes nothing.

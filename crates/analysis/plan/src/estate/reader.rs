@@ -217,7 +217,7 @@ fn options(top: Fields<'_>, production: &Site) -> Read<Options> {
     })
 }
 
-/// Ambiguous quantities are not refused, because a file that a release accepted must remain valid.
+/// A quantity with two readings is valid in the documented notation, so it gets only a warning.
 fn warnings(root: &Node, sources: &Sources) -> Vec<String> {
     /// The fields with names and paths, which may look like quantities.
     const FREE_TEXT: [&str; 8] =

@@ -2,7 +2,7 @@
 
 use super::Found;
 use super::packing::{Packing, Problem, Progress};
-use crate::choice::Candidate;
+use crate::choice::{Candidate, tenants_agree};
 use crate::links::{LinkOption, existing_links, link_options};
 use crate::setup::SiteSetup;
 use crate::traffic::Links;
@@ -147,9 +147,15 @@ impl Run {
             let Some(mut packing) = Packing::new(&offer.problem, links) else { return };
             let progress = self.solve(&mut packing, offer, paid);
             if let Some(choices) = progress.best {
-                let (setup, annual_cost) = (offer.setup, paid + progress.bound);
+                let annual_cost = paid + progress.bound;
+                assert!(annual_cost < self.bound(offer), "only a better plan replaces the best");
+                assert!(
+                    tenants_agree(offer.problem.estate, &choices),
+                    "a cluster is stretched for all of its tenants or for none"
+                );
                 self.best = (annual_cost, offer.rank);
-                self.found.candidate = Some(Candidate { setup, links, choices, annual_cost });
+                self.found.candidate =
+                    Some(Candidate { setup: offer.setup, links, choices, annual_cost });
             }
             return;
         };
