@@ -25,7 +25,7 @@ use crate::search::Search;
 use crate::setup::Third;
 use crate::traffic::DAY;
 use crate::verdicts::{Passed, Rule};
-use crate::{clusters, cost, risks, what_if};
+use crate::{blueprint, cost, risks, what_if};
 
 /// What would change the plan.
 #[derive(Default)]
@@ -135,7 +135,7 @@ pub(crate) fn plan(answer: &Answer<'_>) -> Plan {
         costliest_targets: what_ifs.savings.clone(),
         deciding_assumptions: what_ifs.assumptions.clone(),
         relaxed_targets: relaxed.collect(),
-        deployments: clusters::groups(answer, &applications),
+        blueprint: blueprint::of(answer),
         sites,
         applications,
     }
@@ -326,7 +326,7 @@ fn application(answer: &Answer<'_>, at: usize, bill: &ApplicationBill) -> Applic
         results: results.collect(),
         alternatives: Vec::new(),
         scenario: application.file_stem.clone(),
-        scenario_text: format!("{}\n{}", part.volumes, part.simulated),
+        scenario_text: part.design().document(&part.recovery).to_string(),
         line: application.line,
     }
 }

@@ -8,7 +8,7 @@ use hadr_campaign::{Basis, Grade};
 use hadr_systems::notes::Notes;
 use serde::Serialize;
 
-use crate::clusters::ClusterGroup;
+use crate::blueprint::Blueprint;
 use crate::design::{Systems, Timeouts};
 use crate::estate::Measure;
 use crate::{Disaster, Protection};
@@ -26,7 +26,6 @@ pub enum Status {
 /// The first step that an interim result lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Unfinished {
     /// The plan has passed only its screening runs.
     Confirmation,
@@ -55,6 +54,13 @@ pub struct Outcome {
     /// From the runs of the plan. The report adds its risks.
     #[serde(skip)]
     pub notes: Notes,
+}
+
+impl Outcome {
+    /// The plan, or else the closest one.
+    pub fn shown_plan(&self) -> Option<&Plan> {
+        self.plan.as_ref().or(self.closest_plan.as_ref())
+    }
 }
 
 /// The protection that exists, judged like any plan.
@@ -167,7 +173,7 @@ pub struct Plan {
     pub relaxed_targets: Vec<Limit>,
     /// What `build/` is written from.
     #[serde(skip)]
-    pub deployments: Vec<ClusterGroup>,
+    pub blueprint: Blueprint,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -395,14 +401,6 @@ pub struct Measured {
     /// The part that the application's scenario cannot show.
     #[serde(skip)]
     pub added_to_scenario: Seconds,
-}
-
-impl Measured {
-    /// The time of the phases with one basis.
-    pub fn time_of(&self, basis: Basis) -> Seconds {
-        let own = self.phases.iter().filter(|phase| phase.basis == basis);
-        own.fold(Seconds::default(), |sum, phase| Seconds(sum.0.saturating_add(phase.s.0)))
-    }
 }
 
 #[derive(Clone, Debug, Serialize)]

@@ -9,7 +9,7 @@ use hadr_scenario::syntax::tree::{Node, Value, read_toml};
 
 use super::fields::{self, Fields, Read, duration, expected, flag, quantity};
 use super::{
-    Application, Cluster, Configuration, Estate, HostNames, Options, Site, SiteKind, Tools,
+    Application, Configuration, Estate, EstateCluster, HostNames, Options, Site, SiteKind, Tools,
     applications, keys, notation, other_format_error, sites, units,
 };
 use crate::design::{Operators, REGION_KM};
@@ -49,7 +49,7 @@ pub struct EstateFile {
     /// `file:line: message` for each part that may have been meant differently.
     pub warnings: Vec<String>,
     sites: Vec<Site>,
-    clusters: Vec<Cluster>,
+    clusters: Vec<EstateCluster>,
     applications: Vec<Application>,
     options: Options,
     hosts: HostNames,
@@ -217,7 +217,7 @@ fn options(top: Fields<'_>, production: &Site) -> Read<Options> {
     })
 }
 
-/// Ambiguous quantities are not refused, because a file that a release accepted must remain valid.
+/// A quantity with two readings is valid in the documented notation, so it gets only a warning.
 fn warnings(root: &Node, sources: &Sources) -> Vec<String> {
     /// The fields with names and paths, which may look like quantities.
     const FREE_TEXT: [&str; 8] =
