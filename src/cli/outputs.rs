@@ -59,7 +59,7 @@ impl Outputs {
 
     /// Declares the folder `build/` of a plan, in the folder of the result.
     pub(super) fn build_folder(mut self) -> Outputs {
-        self.folders.push(self.out.join(hadr_report::plan::build::FOLDER));
+        self.folders.push(self.out.join(hadr_deploy::FOLDER));
         self.has_build_folder = true;
         self
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
 use hadr_core::engine::digest::hash;
-use hadr_report::plan::build::FOLDER;
+use hadr_deploy::FOLDER;
 
 use super::{guard, replace};
 use crate::Error;

@@ -1,6 +1,7 @@
 //! Formats text for people. Every layer that writes a sentence uses these forms.
 
 mod duration;
+pub mod markdown;
 mod wrap;
 
 pub use duration::{exact, rounded};

@@ -6,7 +6,6 @@
 
 mod build;
 mod clusters;
-mod markdown;
 mod runbook;
 
 pub use build::{Build, FOLDER};

@@ -11,7 +11,7 @@ use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::{exact, rounded};
 
 use crate::build::{Build, Procedure, folder};
-use crate::markdown::text;
+use hadr_text::markdown::text;
 
 const INTRODUCTION: &str = include_str!("../templates/introduction.md");
 

@@ -7,8 +7,8 @@ use hadr_runner::properties;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 
-use super::format::markdown;
 use super::machines::{self, text, uri, value};
+use hadr_text::markdown;
 
 /// The result of one check, as reported to CI.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

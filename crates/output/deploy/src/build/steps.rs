@@ -64,7 +64,7 @@ pub(super) fn sections(cluster: &str, mut steps: Vec<Step>, drilled: &str) -> Ve
     let procedures = steps.chunk_by(|one, next| one.procedure == next.procedure);
     Vec::from_iter(procedures.map(|steps| {
         let procedure = steps[0].procedure;
-        let mut markdown = format!("### {}\n\n", crate::markdown::text(cluster));
+        let mut markdown = format!("### {}\n\n", hadr_text::markdown::text(cluster));
         let mut number = 0;
         for Step { action, text, .. } in steps {
             let Some([title, who, time]) = action else {

@@ -4,7 +4,6 @@ pub mod columns;
 pub(crate) mod csv_table;
 pub mod decimal;
 pub(crate) mod labels;
-pub(crate) mod markdown;
 pub mod paint;
 
 /// For example `a, b or c`, with `or` as the conjunction.

@@ -1,10 +1,6 @@
 //! Output of `hadr plan`.
 
 mod answer;
-// TEMP: src/cli/outputs.rs and src/files/build_folder.rs must use `hadr_deploy::FOLDER`.
-pub mod build {
-    pub use hadr_deploy::FOLDER;
-}
 mod cautions;
 pub mod ci;
 pub(crate) mod page;

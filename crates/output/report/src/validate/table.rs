@@ -5,10 +5,11 @@ use hadr_campaign::validate::{
 };
 use hadr_runner::Record;
 
+use crate::format::columns;
 use crate::format::decimal::rounded;
 use crate::format::paint::{Ink, Paint};
-use crate::format::{columns, markdown};
 use crate::plots::validation_stem;
+use hadr_text::markdown;
 
 /// A row: quantity, measured value, simulated value, p-value and verdict.
 type Cells = [String; 5];

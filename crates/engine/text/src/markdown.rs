@@ -1,8 +1,7 @@
 //! Escapes users' text for GitHub Flavored Markdown, including its tables.
-// TEMP: move report's `format::markdown` to hadr-text, use it here, and delete this copy.
 
 /// Escapes HTML, links, emphasis and cell borders.
-pub(crate) fn text(text: &str) -> String {
+pub fn text(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
         match c {
@@ -16,4 +15,12 @@ pub(crate) fn text(text: &str) -> String {
         }
     }
     out
+}
+
+/// Formats a command for a table cell. Text that could end a code span or the cell is escaped.
+pub fn code(command: &str) -> String {
+    match command.contains(|c: char| "`|<".contains(c) || c.is_control()) {
+        true => format!("<code>{}</code>", text(command)),
+        false => format!("`{command}`"),
+    }
 }
