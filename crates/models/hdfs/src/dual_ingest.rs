@@ -254,19 +254,20 @@ impl DualIngest {
             (Some(Step::Checking(pending)), Ok(ClientResponse::FileInfo(existing)))
                 if pending == call =>
             {
-                match existing.map(|status| status.content) {
+                match existing {
                     None => self.write(hdfs, ctx),
-                    Some(existing) if existing == content => {
+                    Some(existing) if existing.hash() == Some(content) => {
                         hdfs.read_source(Self::STREAM, None, (path, content), ctx);
                         self.step = Some(Step::Verifying);
                     }
-                    Some(ContentHash(0)) if self.checks < MAX_CHECKS => {
+                    Some(existing) if existing.is_open && self.checks < MAX_CHECKS => {
                         self.checks += 1;
                         self.pause(ctx);
                     }
-                    Some(ContentHash(0)) => self.delete(path, hdfs, ctx),
+                    Some(existing) if existing.is_open => self.delete(path, hdfs, ctx),
                     Some(existing) => {
-                        self.resolve_conflict((op, path), existing < content, hdfs, ctx)
+                        let has_lower_hash = existing.hash().is_some_and(|hash| hash < content);
+                        self.resolve_conflict((op, path), has_lower_hash, hdfs, ctx)
                     }
                 }
             }

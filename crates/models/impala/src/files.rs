@@ -253,7 +253,7 @@ impl Files {
             (Purpose::List(reply_to, database), Ok(ClientResponse::Listing { entries, more })) => {
                 let file = |(name, status): (u64, FileStatus)| {
                     let table = u32::try_from(name).expect("the insert id fits in u32");
-                    (TableName { database, table }, status.content.0)
+                    (TableName { database, table }, status.hash().unwrap_or_default().0)
                 };
                 let files = entries.into_iter().filter(|(_, status)| !status.directory);
                 let files: Vec<_> = files.map(file).collect();

@@ -10,7 +10,7 @@ use hadr_hdfs::LEASE_RECOVERY_TIMED_OUT;
 use hadr_hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
 };
-use hadr_hdfs::api::{StreamClient, StreamOutcome, rename_directory};
+use hadr_hdfs::api::{StreamClient, StreamOutcome};
 
 use super::action_checks::FencingCheck;
 use super::region::Edit;
@@ -110,7 +110,8 @@ fn split(path: FilePath, cluster: &Cluster) -> Vec<Step> {
 fn fence(server: ServerName, directory: u64, each: Each) -> Vec<Step> {
     let from = paths::wals(server);
     let directory = mutation!("hbase/no-wal-rename", directory, from);
-    let rename = (from != directory).then(|| Step::Ensure(rename_directory(from, directory)));
+    let rename = (from != directory)
+        .then(|| Step::Ensure(ClientRequest::RenameDirectory { from, to: directory }));
     [Step::Barrier].into_iter().chain(rename).chain([list(directory, each)]).collect()
 }
 

@@ -2,14 +2,15 @@
 //!
 //! Upstream: Hadoop `hdfs/protocol/ClientProtocol.java` and its annotations.
 
+use hadr_core::engine::time::Wall;
 use hadr_core::history::ContentHash;
 use hadr_core::rpc::hadoop_ipc::{RemoteException, RpcInterface};
 use hadr_core::rpc::retry::{Failure, MethodClass, Observed};
 
 use super::data_transfer::{Allocated, BlockId, Nodes};
 pub use super::datanode_protocol::LocatedBlock;
-use super::encoding::Call;
 use super::ha_service::ServiceState;
+pub use crate::protocol::namenode::namespace::Content;
 
 /// `ClientProtocol`, version 1.
 #[derive(Clone, Copy, Debug)]
@@ -27,8 +28,24 @@ pub struct FilePath {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileStatus {
     pub directory: bool,
-    /// Hash of the content.
-    pub content: ContentHash,
+    /// Whether the file is under construction.
+    pub is_open: bool,
+    pub content: Content,
+}
+
+impl FileStatus {
+    /// The status of a directory, or of a file that its writer has closed.
+    pub const fn closed(directory: bool, content: ContentHash) -> FileStatus {
+        FileStatus { directory, is_open: false, content: Content::Hash(content.0) }
+    }
+
+    /// The hash of the content. An open, streamed or truncated file has none.
+    pub const fn hash(&self) -> Option<ContentHash> {
+        match self.content {
+            Content::Hash(hash) if !self.is_open => Some(ContentHash(hash)),
+            Content::Hash(_) | Content::Streamed | Content::Truncated => None,
+        }
+    }
 }
 
 /// Whether a write's result proves that an active NameNode was reached. A safe mode rejection
@@ -70,6 +87,11 @@ pub enum ClientRequest {
         from: FilePath,
         to: FilePath,
     },
+    /// Renames a directory below the root, with any open files in it.
+    RenameDirectory {
+        from: u64,
+        to: u64,
+    },
     GetFileInfo {
         path: FilePath,
     },
@@ -84,6 +106,24 @@ pub enum ClientRequest {
         path: FilePath,
         /// Hash of the content to be written.
         content: ContentHash,
+    },
+    /// Creates a file and opens it for a streaming writer.
+    CreateStream {
+        path: FilePath,
+        /// False for `createNonRecursive`, which fails if the directory was renamed or deleted.
+        create_parent: bool,
+    },
+    /// Reopens a closed file. Returns false while the previous writer's lease is being recovered.
+    Append {
+        path: FilePath,
+    },
+    /// Records in the edit log that the last block has data.
+    Fsync {
+        path: FilePath,
+    },
+    /// Revokes the lease. Returns whether the file is closed.
+    RecoverLease {
+        path: FilePath,
     },
     /// Allocates the next block and its pipeline.
     AddBlock {
@@ -147,6 +187,13 @@ pub enum ClientRequest {
         to: Option<u64>,
     },
     RenewLease,
+    GetDelegationToken {
+        /// Chosen by the client. It stands for the token's identifier and password.
+        token: u32,
+    },
+    RenewDelegationToken {
+        token: u32,
+    },
     /// Fetches the active NameNode's state id, which is returned in the response header.
     Msync,
     GetHaServiceState,
@@ -175,6 +222,8 @@ pub enum ClientResponse {
     /// snapshot is missing.
     Difference(Option<Vec<(FilePath, Option<FileStatus>)>>),
     State(ServiceState),
+    /// The calendar time at which an issued or renewed delegation token expires.
+    TokenExpiry(Wall),
 }
 
 /// Maximum entries per listing (`dfs.ls.limit`).
@@ -208,6 +257,10 @@ impl ClientRequest {
             | ClientRequest::SetReplication { .. }
             | ClientRequest::Msync
             | ClientRequest::GetHaServiceState
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => MethodClass::Idempotent,
             ClientRequest::Create { .. }
             | ClientRequest::StartFile { .. }
@@ -216,6 +269,9 @@ impl ClientRequest {
             | ClientRequest::CreateSnapshot { .. }
             | ClientRequest::DeleteSnapshot { .. }
             | ClientRequest::MoveToTrash { .. }
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::RenameDirectory { .. }
             | ClientRequest::Rename { .. } => MethodClass::AtMostOnce,
         }
     }
@@ -237,6 +293,13 @@ impl ClientRequest {
             | ClientRequest::CreateSnapshot { .. }
             | ClientRequest::DeleteSnapshot { .. }
             | ClientRequest::SetReplication { .. }
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::RenameDirectory { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => true,
             ClientRequest::GetFileInfo { .. }
             | ClientRequest::GetListing { .. }
@@ -294,14 +357,18 @@ impl RpcInterface for ClientNamenode {
     type StateId = Option<u64>;
 
     fn method(request: &ClientRequest) -> &'static str {
-        if let Call::Lease(call, _) = Call::decode(*request) {
-            return call.method();
-        }
         match request {
             ClientRequest::Mkdirs { .. } => "mkdirs",
-            ClientRequest::Create { .. } | ClientRequest::StartFile { .. } => "create",
+            ClientRequest::Create { .. }
+            | ClientRequest::StartFile { .. }
+            | ClientRequest::CreateStream { .. } => "create",
+            ClientRequest::Append { .. } => "append",
+            ClientRequest::Fsync { .. } => "fsync",
+            ClientRequest::RecoverLease { .. } => "recoverLease",
             ClientRequest::Delete { .. } => "delete",
-            ClientRequest::MoveToTrash { .. } | ClientRequest::Rename { .. } => "rename2",
+            ClientRequest::MoveToTrash { .. }
+            | ClientRequest::Rename { .. }
+            | ClientRequest::RenameDirectory { .. } => "rename2",
             ClientRequest::GetFileInfo { .. } => "getFileInfo",
             ClientRequest::GetListing { .. } | ClientRequest::ListTrash { .. } => "getListing",
             ClientRequest::AddBlock { .. } => "addBlock",
@@ -317,6 +384,8 @@ impl RpcInterface for ClientNamenode {
             ClientRequest::GetSnapshotListing => "getSnapshotListing",
             ClientRequest::GetSnapshotDiffReport { .. } => "getSnapshotDiffReport",
             ClientRequest::RenewLease => "renewLease",
+            ClientRequest::GetDelegationToken { .. } => "getDelegationToken",
+            ClientRequest::RenewDelegationToken { .. } => "renewDelegationToken",
             ClientRequest::Msync => "msync",
             ClientRequest::GetHaServiceState => "getHAServiceState",
         }
@@ -340,7 +409,7 @@ impl RpcInterface for ClientNamenode {
                 let count = u32::try_from(changed.as_ref().map_or(0, Vec::len)).unwrap_or(u32::MAX);
                 RESPONSE_BYTES.saturating_add(STATUS_BYTES.saturating_mul(count))
             }
-            ClientResponse::GenerationStamp(_) => RESPONSE_BYTES,
+            ClientResponse::GenerationStamp(_) | ClientResponse::TokenExpiry(_) => RESPONSE_BYTES,
             ClientResponse::Located(_) => RESPONSE_BYTES + LOCATED_BYTES,
             ClientResponse::Locations(blocks) => {
                 let count = u32::try_from(blocks.as_ref().map_or(0, Vec::len)).unwrap_or(u32::MAX);

@@ -7,7 +7,6 @@ pub mod client_namenode;
 pub mod data_transfer;
 pub mod datanode_protocol;
 pub mod delegation_token;
-pub(crate) mod encoding;
 pub mod ha_service;
 pub mod jmx;
 pub mod journal_http;
@@ -21,7 +20,6 @@ pub mod zkfc_protocol;
 
 use hadr_core::model::InterfaceSpec;
 
-pub use self::encoding::rename_directory;
 pub use self::stream_transfer::StreamRecord;
 pub use super::clients::{default_file_system, file_system};
 pub use super::streaming::{StreamClient, StreamEvent, StreamOutcome};
@@ -130,6 +128,8 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "append",
             "fsync",
             "recoverLease",
+            "getDelegationToken",
+            "renewDelegationToken",
             "ping",
             "response",
         ],

@@ -277,13 +277,14 @@ impl HdfsClient {
         let ClientLoad { service, writes, shared, .. } = self.load;
         let served = match finished.result {
             Ok(ClientResponse::Done(done)) => done,
-            Ok(ClientResponse::FileInfo(found)) => {
-                reads.is_none_or(|target| found.is_some_and(|f| f.content == content_of(target)))
-            }
+            Ok(ClientResponse::FileInfo(found)) => reads.is_none_or(|target| {
+                found.is_some_and(|file| file.hash() == Some(content_of(target)))
+            }),
             Ok(
                 ClientResponse::Listing { .. }
                 | ClientResponse::Located(_)
                 | ClientResponse::GenerationStamp(_)
+                | ClientResponse::TokenExpiry(_)
                 | ClientResponse::Difference(_)
                 | ClientResponse::State(_)
                 | ClientResponse::Locations(_),
@@ -378,7 +379,7 @@ impl HdfsClient {
         let read = super::api::client_namenode::FilePath { directory, name: through };
         let is_present = |op: OpId| {
             let status = found.get(&path_of(op).name);
-            status.is_some_and(|status| status.content == content_of(op))
+            status.is_some_and(|status| status.hash() == Some(content_of(op)))
         };
         let mut rest = audit.unchecked.clone();
         let covered = Vec::from_iter(rest.take_through(op_at(read)));

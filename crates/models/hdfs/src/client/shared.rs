@@ -66,7 +66,7 @@ impl HdfsClient {
         let has_position = is_session && action != Action::ReadNewest;
         let position = Position(if has_position { finished.state_id } else { 0 });
         let content = match finished.result {
-            Ok(ClientResponse::FileInfo(found)) => found.map(|status| status.content),
+            Ok(ClientResponse::FileInfo(found)) => found.and_then(|status| status.hash()),
             Ok(ClientResponse::Done(true)) if position != Position::default() => None,
             Ok(_) | Err(_) => return,
         };
@@ -98,7 +98,7 @@ impl HdfsClient {
         ctx: &mut Ctx<'_>,
     ) {
         let outcome = if let Some(ClientResponse::FileInfo(found)) = response {
-            let content = found.map_or(ContentHash::default(), |status| status.content);
+            let content = found.and_then(|status| status.hash()).unwrap_or_default();
             let (session, position) = (SessionName::default(), Position::default());
             ctx.record(HistoryEvent::Answered { op, session, position, content });
             Outcome::Served

@@ -8,7 +8,7 @@ use hadr_core::engine::network::net::LinkClasses;
 use hadr_core::engine::process::Port;
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::{HostOptions, ProcessOptions, World};
-use hadr_core::history::{ContentHash, ServiceName};
+use hadr_core::history::ServiceName;
 use hadr_core::rpc::hadoop_ipc::{IpcServer, RemoteException, ServerAddress};
 
 use super::super::api::client_namenode::{FilePath, LISTING_LIMIT};
@@ -31,10 +31,9 @@ struct NameNode {
 
 impl NameNode {
     fn respond(&mut self, request: ClientRequest) -> ClientResponse {
-        let status = |directory, content: ContentHash| FileStatus { directory, content };
         let (path, status) = match request {
-            ClientRequest::Mkdirs { path, content } => (path, status(true, content)),
-            ClientRequest::Create { path, content } => (path, status(false, content)),
+            ClientRequest::Mkdirs { path, content } => (path, FileStatus::closed(true, content)),
+            ClientRequest::Create { path, content } => (path, FileStatus::closed(false, content)),
             ClientRequest::GetFileInfo { path } => {
                 return ClientResponse::FileInfo(self.namespace.get(&path).copied());
             }
@@ -66,6 +65,13 @@ impl NameNode {
             | ClientRequest::SetReplication { .. }
             | ClientRequest::Msync
             | ClientRequest::GetHaServiceState
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::RenameDirectory { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => {
                 unreachable!("no workload sends this request")
             }

@@ -31,9 +31,8 @@ use hadr_status::delivery::{record_blocked, record_started};
 use self::filters::Filters;
 use self::resync::Resync;
 use self::stream_copy::{CopyResult, Plan, StreamCopy};
-use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath, FileStatus};
+use super::api::client_namenode::{ClientRequest, ClientResponse, Content, FilePath, FileStatus};
 use super::streams::{DfsClient, Ended, Found};
-use crate::api::encoding::STREAMED_CONTENT;
 use crate::api::{StreamClient, StreamEvent, StreamOutcome};
 use crate::keys::HADOOP_3_4;
 
@@ -517,14 +516,15 @@ impl DistCp {
             }
             (Ok(_), Some(status)) if !matches!(step, Step::Creating(_)) => {
                 self.on_writing(path, ctx);
+                let content = status.hash().unwrap_or_default();
                 let step = if status.directory {
-                    let request = ClientRequest::Mkdirs { path, content: status.content };
+                    let request = ClientRequest::Mkdirs { path, content };
                     Step::Creating(self.hdfs.hdfs().call(request, ctx))
                 } else {
                     self.hdfs.hdfs().read_source(
                         index as u64,
                         Some(self.snapshot),
-                        (path, status.content),
+                        (path, content),
                         ctx,
                     );
                     Step::Reading
@@ -551,13 +551,14 @@ impl DistCp {
         else {
             return;
         };
+        let content = new_status.hash().unwrap_or_default();
         match (step, found) {
             (Step::Reading, Found::Content) => {
-                self.hdfs.hdfs().write(index as u64, (path, new_status.content), ctx);
+                self.hdfs.hdfs().write(index as u64, (path, content), ctx);
                 self.maps[index] = Some(MapTask { step: Step::Writing, ..map });
             }
             (Step::Reading, Found::Absent) if self.hdfs.hdfs().was_empty() => {
-                let request = ClientRequest::Create { path, content: new_status.content };
+                let request = ClientRequest::Create { path, content };
                 let step = Step::Creating(self.hdfs.hdfs().call(request, ctx));
                 self.maps[index] = Some(MapTask { step, ..map });
             }
@@ -624,7 +625,8 @@ impl DistCp {
         failures: u32,
         ctx: &mut Ctx<'_>,
     ) -> MapTask {
-        if new_status.is_some_and(|it| !it.directory && it.content.0 == STREAMED_CONTENT) {
+        if new_status.is_some_and(|status| !status.directory && status.content == Content::Streamed)
+        {
             let is_final = mutation!("sites/final-copy-leaves-files-open", self.is_final, false);
             let plan = Plan {
                 key: index as u64,

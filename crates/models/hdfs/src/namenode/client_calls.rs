@@ -14,7 +14,7 @@ use hadr_core::rpc::hadoop_ipc::RemoteException;
 use hadr_core::rpc::hadoop_ipc::server::{Incoming, ReplyTo};
 use hadr_core::rpc::retry::MethodClass;
 
-use super::blocks::Blocks;
+use super::blocks::{Blocks, LeaseCall};
 use super::journals::JournalOp;
 use super::options::EDITS_PER_CALL_MAX;
 use super::procedures::ProcedureId;
@@ -24,12 +24,10 @@ use crate::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
 };
-use crate::api::delegation_token::TokenCall;
-use crate::api::encoding::{Call, OPEN_CONTENT, STREAMED_CONTENT};
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::QueueFull;
 use crate::protocol::namenode::leases::Holder;
-use crate::protocol::namenode::namespace::{Change, Inode, Kind, Name, ROOT, Refusal};
+use crate::protocol::namenode::namespace::{Change, Content, Inode, Kind, Name, ROOT, Refusal};
 use crate::protocol::namenode::retry_cache::{Admission, CallKey};
 use crate::protocol::namenode::snapshots::Changed;
 use crate::protocol::namenode::transition::{HaState, StepOutcome};
@@ -45,7 +43,7 @@ pub(super) struct ClientCall {
     from: ProcessId,
     /// The client id, used as the lease holder.
     client: u64,
-    request: Call,
+    request: ClientRequest,
     /// Whether an earlier attempt of the same call is still executing.
     is_duplicate_waiting: bool,
 }
@@ -74,8 +72,7 @@ pub(super) const fn path(file: FilePath) -> [Name; 2] {
 
 fn status(inode: Inode) -> FileStatus {
     let is_open = inode.kind == Kind::File { complete: false };
-    let content = if is_open { OPEN_CONTENT } else { inode.content };
-    FileStatus { directory: inode.kind == Kind::Directory, content: ContentHash(content) }
+    FileStatus { directory: inode.kind == Kind::Directory, is_open, content: inode.content }
 }
 
 fn listing(entries: Vec<(Name, Inode)>, more: bool) -> ClientResponse {
@@ -91,6 +88,7 @@ fn payload(response: &ClientResponse) -> Option<u64> {
         | ClientResponse::Listing { .. }
         | ClientResponse::Located(_)
         | ClientResponse::GenerationStamp(_)
+        | ClientResponse::TokenExpiry(_)
         | ClientResponse::Difference(_)
         | ClientResponse::State(_)
         | ClientResponse::Locations(_) => None,
@@ -116,15 +114,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return;
         }
         let rules = self.options.rules;
-        let request = Call::decode(call.request);
+        let request = call.request;
         if let Err(error) = self.check_request(&request)
             && (rules.checks_role_first || self.state == HaState::Initializing)
         {
             return self.reply_now(call.reply_to, Err(error), ctx);
         }
-        let is_at_most_once = call.request.class() == MethodClass::AtMostOnce
-            && (rules.deletes_once
-                || !matches!(request, Call::Plain(ClientRequest::Delete { .. })));
+        let is_at_most_once = request.class() == MethodClass::AtMostOnce
+            && (rules.deletes_once || !matches!(request, ClientRequest::Delete { .. }));
         let key = is_at_most_once
             .then(|| CallKey { client: call.client.0, call: u64::from(call.attempt.call.0) });
         self.last_call_id += 1;
@@ -137,10 +134,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     /// `checkOperation`: both before and under the lock.
-    fn check_request(&self, call: &Call) -> Result<(), RemoteException> {
+    fn check_request(&self, request: &ClientRequest) -> Result<(), RemoteException> {
         let allows_stale_reads = self.state == HaState::Observer;
-        let is_coordinated = matches!(call, Call::Plain(request) if request.is_coordinated());
-        if allows_stale_reads && is_coordinated { Ok(()) } else { self.check_operation() }
+        if allows_stale_reads && request.is_coordinated() { Ok(()) } else { self.check_operation() }
     }
 
     /// `checkOperation` for calls that require an active NameNode.
@@ -210,8 +206,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         {
             return self.end_call(id, Err(error), ctx);
         }
-        if let Some(request) = call.request.as_read() {
-            let from = call.from;
+        if !call.request.is_write() {
+            let ClientCall { request, from, .. } = *call;
             ctx.work_on(self.options.costs.read);
             let response = self.read((request, from), id, ctx);
             if let ClientResponse::Locations(Some(blocks)) = &response
@@ -286,7 +282,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             ClientRequest::Msync => ClientResponse::Done(true),
             ClientRequest::GetSnapshotListing => {
-                let root = Inode { id: ROOT, kind: Kind::Directory, content: 0 };
+                let root = Inode { id: ROOT, kind: Kind::Directory, content: Content::Hash(0) };
                 let snapshots = self.namespace.snapshots().into_iter();
                 listing(snapshots.map(|name| (Name(name), root)).collect(), false)
             }
@@ -314,6 +310,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             | ClientRequest::Complete { .. }
             | ClientRequest::SetReplication { .. }
             | ClientRequest::GetHaServiceState
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::RenameDirectory { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => unreachable!("not a read"),
         }
     }
@@ -352,58 +355,20 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// Applies a write to the tree, and leaves its changes in `scratch`.
     fn change(
         &mut self,
-        call: Call,
+        request: ClientRequest,
         (from, client): (ProcessId, u64),
         ctx: &Ctx<'_>,
     ) -> CallResult {
         let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
         scratch.clear();
         let mut log = |change| scratch.push(change);
-        let done = match call {
-            Call::Plain(request) => return self.change_plain(request, (from, client), ctx),
-            Call::Token { token, is_renewal } => {
-                let call = TokenCall { token, is_renewal };
-                return tokens::execute(call, tree, &self.setup.config, ctx.calendar_time(), log);
-            }
-            Call::Lease(call, file) => {
-                let blocks = self.blocks.as_mut().ok_or(RemoteException::Other(NO_DATANODE))?;
-                let now = ctx.now().monotonic;
-                let (done, changes) = blocks.lease_call(call, file, Holder(client), tree, now)?;
-                for change in changes {
-                    tree.apply(change);
-                    log(change);
-                }
-                Ok(done)
-            }
-            Call::CreateStreamNonRecursive(file)
-                if tree.lookup(&[Name(file.directory)]).is_none() =>
-            {
-                Err(Refusal::NotFound)
-            }
-            Call::CreateStream(file) | Call::CreateStreamNonRecursive(file) => {
-                tree.create(&path(file), STREAMED_CONTENT, false, log).map(|_| true)
-            }
-            Call::RenameDirectory { from, to } => {
-                tree.rename(&[Name(from)], &[Name(to)], log).map(|()| true)
-            }
-        };
-        done.map(ClientResponse::Done).map_err(exception)
-    }
-
-    fn change_plain(
-        &mut self,
-        request: ClientRequest,
-        (from, client): (ProcessId, u64),
-        ctx: &Ctx<'_>,
-    ) -> CallResult {
-        let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
-        let mut log = |change| scratch.push(change);
         let done = match request {
             ClientRequest::Mkdirs { path: file_path, content } => {
-                tree.mkdirs(&path(file_path), content.0, log).map(|_| true)
+                tree.mkdirs(&path(file_path), Content::Hash(content.0), log).map(|_| true)
             }
             ClientRequest::Create { path: file_path, content } => {
-                let created = tree.create(&path(file_path), content.0, false, &mut log);
+                let created =
+                    tree.create(&path(file_path), Content::Hash(content.0), false, &mut log);
                 created.and_then(|_| tree.complete(&path(file_path), log)).map(|()| true)
             }
             ClientRequest::Delete { path: file_path } => tree.delete(&path(file_path), true, log),
@@ -414,7 +379,33 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 tree.rename(&path(from), &path(to), log).map(|()| true)
             }
             ClientRequest::StartFile { path: file_path, content } => {
-                tree.create(&path(file_path), content.0, false, log).map(|_| true)
+                tree.create(&path(file_path), Content::Hash(content.0), false, log).map(|_| true)
+            }
+            ClientRequest::RenameDirectory { from, to } => {
+                tree.rename(&[Name(from)], &[Name(to)], log).map(|()| true)
+            }
+            ClientRequest::CreateStream { path: file_path, create_parent: false }
+                if tree.lookup(&[Name(file_path.directory)]).is_none() =>
+            {
+                Err(Refusal::NotFound)
+            }
+            ClientRequest::CreateStream { path: file_path, .. } => {
+                tree.create(&path(file_path), Content::Streamed, false, log).map(|_| true)
+            }
+            ClientRequest::Append { path } => {
+                return self.change_lease(LeaseCall::Append, path, Holder(client), ctx);
+            }
+            ClientRequest::Fsync { path } => {
+                return self.change_lease(LeaseCall::Fsync, path, Holder(client), ctx);
+            }
+            ClientRequest::RecoverLease { path } => {
+                return self.change_lease(LeaseCall::RecoverLease, path, Holder(client), ctx);
+            }
+            ClientRequest::GetDelegationToken { token } => {
+                return tokens::issue(token, tree, &self.setup.config, ctx.calendar_time(), log);
+            }
+            ClientRequest::RenewDelegationToken { token } => {
+                return tokens::renew(token, tree, &self.setup.config, ctx.calendar_time(), log);
             }
             ClientRequest::CreateSnapshot { snapshot } => {
                 tree.create_snapshot(snapshot, log).map(|()| true)
@@ -451,6 +442,23 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             | ClientRequest::GetBlockLocations { .. } => unreachable!("not a write"),
         };
         done.map(ClientResponse::Done).map_err(exception)
+    }
+
+    fn change_lease(
+        &mut self,
+        call: LeaseCall,
+        file: FilePath,
+        holder: Holder,
+        ctx: &Ctx<'_>,
+    ) -> CallResult {
+        let blocks = self.blocks.as_mut().ok_or(RemoteException::Other(NO_DATANODE))?;
+        let now = ctx.now().monotonic;
+        let (done, changes) = blocks.lease_call(call, file, holder, &self.namespace, now)?;
+        for change in changes {
+            self.namespace.apply(change);
+            self.scratch.push(change);
+        }
+        Ok(ClientResponse::Done(done))
     }
 
     /// Logs one edit per change. The first edit (`OP_ADD` for a create) carries the call id, and

@@ -13,12 +13,11 @@ use hadr_status::delivery::{self, COPIED, COPY_DUE, COPY_WITHDRAWN, CopySpec, lo
 
 use super::client_calls::path;
 use crate::api::client_namenode::{ClientRequest, FilePath};
-use crate::api::encoding::{Call, TRUNCATED_CONTENT};
 use crate::distcp::filters::Filters;
 use crate::distcp::resync::scheduled_jobs;
 use crate::distcp::{HADR_DISTCP_INTERVAL, HADR_DISTCP_SOURCE, HADR_DISTCP_START};
 use crate::keys;
-use crate::protocol::namenode::namespace::{Kind, Namespace};
+use crate::protocol::namenode::namespace::{Content, Kind, Namespace};
 use crate::secondary_backup::{HADR_FSIMAGE_BACKUP_EDITS_PERIOD, HADR_FSIMAGE_BACKUP_PERIOD};
 
 const BACKUP: &str = "fsimage-backup";
@@ -66,9 +65,7 @@ pub(crate) struct CopyRecorder {
 /// Whether DistCp would list the path.
 fn is_complete(namespace: &Namespace, file: FilePath) -> bool {
     namespace.lookup(&path(file)).is_some_and(|inode| {
-        inode.kind != Kind::File { complete: false }
-            && inode.content != TRUNCATED_CONTENT
-            && !inode.is_streamed()
+        inode.kind != Kind::File { complete: false } && matches!(inode.content, Content::Hash(_))
     })
 }
 
@@ -106,27 +103,21 @@ impl CopyRecorder {
     /// copy would then seem to lack a file for ever.
     pub(super) fn on_logged(
         &mut self,
-        call: Call,
+        request: ClientRequest,
         txid: u64,
         namespace: &Namespace,
         ctx: &mut Ctx<'_>,
     ) {
-        let (removed, added) = match call {
-            Call::Plain(
-                ClientRequest::Mkdirs { path, .. }
-                | ClientRequest::Create { path, .. }
-                | ClientRequest::Complete { path, .. },
-            ) => (None, Some(path)),
-            Call::Plain(ClientRequest::Delete { path } | ClientRequest::MoveToTrash { path }) => {
+        #[expect(clippy::wildcard_enum_match_arm, reason = "few calls add or remove a whole file")]
+        let (removed, added) = match request {
+            ClientRequest::Mkdirs { path, .. }
+            | ClientRequest::Create { path, .. }
+            | ClientRequest::Complete { path, .. } => (None, Some(path)),
+            ClientRequest::Delete { path } | ClientRequest::MoveToTrash { path } => {
                 (Some(path), None)
             }
-            Call::Plain(ClientRequest::Rename { from, to }) => (Some(from), Some(to)),
-            Call::Plain(_)
-            | Call::Lease(..)
-            | Call::CreateStream(_)
-            | Call::CreateStreamNonRecursive(_)
-            | Call::RenameDirectory { .. }
-            | Call::Token { .. } => return,
+            ClientRequest::Rename { from, to } => (Some(from), Some(to)),
+            _ => return,
         };
         if let Some(file) = removed {
             for job in self.jobs_that_copy(file) {

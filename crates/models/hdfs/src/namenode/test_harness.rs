@@ -143,6 +143,7 @@ impl Operator {
                 ClientResponse::Listing { .. }
                 | ClientResponse::Located(_)
                 | ClientResponse::GenerationStamp(_)
+                | ClientResponse::TokenExpiry(_)
                 | ClientResponse::Difference(_)
                 | ClientResponse::State(_)
                 | ClientResponse::Locations(_) => 0,

@@ -1,64 +1,66 @@
 //! Issues, renews and verifies delegation tokens (`DelegationTokenSecretManager`).
 //!
-//! A token is a namespace entry that no path leads to. Issuing or renewing it logs one edit, so
-//! another NameNode learns of it only from the edit log or an image.
+//! Issuing or renewing a token logs one edit, so another NameNode learns of it only from the edit
+//! log or an image.
 
 use hadr_core::engine::config::Config;
-use hadr_core::engine::time::Wall;
+use hadr_core::engine::time::{SimDuration, Wall};
 use hadr_core::rpc::hadoop_ipc::RemoteException;
 
 use super::client_calls::CallResult;
-use crate::api::delegation_token::{TOKEN_EXPIRED, TOKEN_UNKNOWN, TokenCall};
-use crate::api::encoding::{TOKEN_INODE, TOKEN_PARENT, TokenEntry, encode_expiry};
+use crate::api::client_namenode::ClientResponse;
+use crate::api::delegation_token::{TOKEN_EXPIRED, TOKEN_UNKNOWN};
 use crate::keys::security::{TOKEN_MAX_LIFETIME, TOKEN_RENEW_INTERVAL};
-use crate::protocol::namenode::namespace::{Change, Namespace};
+use crate::protocol::namenode::namespace::{Change, DelegationToken, Namespace};
 use crate::protocol::namenode::transition::HaState;
 
-const fn seconds(time: Wall) -> u64 {
-    time.as_nanos() / 1_000_000_000
+/// The time at which `lifetime` ends. It is rounded down to whole seconds.
+const fn end_of(lifetime: SimDuration, now: Wall) -> Wall {
+    let seconds = now.as_nanos() / 1_000_000_000 + lifetime.as_millis() / 1_000;
+    Wall::from_nanos(seconds.saturating_mul(1_000_000_000))
 }
 
-/// The current and the latest possible expiry of a valid token, in seconds.
-fn find(tree: &Namespace, token: u32, now: Wall) -> Result<(u64, u64), &'static str> {
-    let (entries, _) = tree.list(TOKEN_PARENT, Some(TokenEntry { token, expiry_s: 0 }.encode()), 1);
-    let first = entries.first().map(|(name, inode)| (TokenEntry::decode(*name), inode));
-    let (TokenEntry { expiry_s, .. }, inode) =
-        first.filter(|(entry, _)| entry.token == token).ok_or(TOKEN_UNKNOWN)?;
-    (seconds(now) < expiry_s).then_some((expiry_s, inode.content)).ok_or(TOKEN_EXPIRED)
+fn find_valid(tree: &Namespace, token: u32, now: Wall) -> Result<DelegationToken, &'static str> {
+    let found = tree.delegation_token(token).ok_or(TOKEN_UNKNOWN)?;
+    if now < found.expiry { Ok(found) } else { Err(TOKEN_EXPIRED) }
 }
 
-/// Logs `OP_GET_DELEGATION_TOKEN` or `OP_RENEW_DELEGATION_TOKEN`.
+/// `getDelegationToken`.
 #[cold]
-pub(super) fn execute(
-    TokenCall { token, is_renewal }: TokenCall,
+pub(super) fn issue(
+    token: u32,
     tree: &mut Namespace,
     config: &Config,
     now: Wall,
     mut log: impl FnMut(Change),
 ) -> CallResult {
-    let [renewed_s, latest_s] = [TOKEN_RENEW_INTERVAL, TOKEN_MAX_LIFETIME].map(|key| {
-        (seconds(now) + config.get(key).as_millis() / 1_000).min(TokenEntry::EXPIRY_MAX_S)
-    });
-    let name_of = |expiry_s| TokenEntry { token, expiry_s }.encode();
-    let (change, expiry_s) = match find(tree, token, now) {
-        Ok((before_s, latest_s)) => {
-            let expiry_s = renewed_s.min(latest_s);
-            let [from, to] = [before_s, expiry_s].map(|time| (TOKEN_PARENT, name_of(time)));
-            (Change::Rename { from, to }, expiry_s)
-        }
-        Err(TOKEN_UNKNOWN) if !is_renewal => {
-            let expiry_s = renewed_s.min(latest_s);
-            let name = name_of(expiry_s);
-            (
-                Change::Mkdir { parent: TOKEN_PARENT, name, inode: TOKEN_INODE, content: latest_s },
-                expiry_s,
-            )
-        }
-        Err(exception) => return Err(RemoteException::Other(exception)),
-    };
+    // The client chooses the identifier, so a retried call finds the token of its first attempt.
+    if tree.delegation_token(token).is_some() {
+        return renew(token, tree, config, now, log);
+    }
+    let max_date = end_of(config.get(TOKEN_MAX_LIFETIME), now);
+    let expiry = end_of(config.get(TOKEN_RENEW_INTERVAL), now).min(max_date);
+    let change = Change::GetDelegationToken { token, expiry, max_date };
     tree.apply(change);
     log(change);
-    Ok(encode_expiry(expiry_s))
+    Ok(ClientResponse::TokenExpiry(expiry))
+}
+
+/// `renewDelegationToken`.
+#[cold]
+pub(super) fn renew(
+    token: u32,
+    tree: &mut Namespace,
+    config: &Config,
+    now: Wall,
+    mut log: impl FnMut(Change),
+) -> CallResult {
+    let found = find_valid(tree, token, now).map_err(RemoteException::Other)?;
+    let expiry = end_of(config.get(TOKEN_RENEW_INTERVAL), now).min(found.max_date);
+    let change = Change::RenewDelegationToken { token, expiry };
+    tree.apply(change);
+    log(change);
+    Ok(ClientResponse::TokenExpiry(expiry))
 }
 
 /// `retriableRetrievePassword`. A NameNode that is becoming active may not have read the edit yet.
@@ -69,7 +71,7 @@ pub(super) fn verify(
     token: u32,
     now: Wall,
 ) -> Result<(), &'static str> {
-    match (state, find(tree, token, now)) {
+    match (state, find_valid(tree, token, now)) {
         (HaState::Standby, _) => Err("StandbyException"),
         (HaState::Initializing | HaState::Active, Err(_)) if !is_writing => {
             Err("RetriableException")
@@ -88,10 +90,9 @@ mod tests {
         let hour = |hours: u64| Wall::from_nanos(hours * 3_600_000_000_000);
         let (mut active, mut other) = (Namespace::formatted(0), Namespace::formatted(0));
         let (config, mut edits) = (Config::defaults(HADOOP_3_4), Vec::new());
-        for (is_renewal, now) in [(false, hour(0)), (true, hour(20))] {
-            let call = TokenCall { token: 7, is_renewal };
-            execute(call, &mut active, &config, now, |edit| edits.push(edit)).expect("valid");
-        }
+        issue(7, &mut active, &config, hour(0), |edit| edits.push(edit)).expect("a new token");
+        renew(7, &mut active, &config, hour(20), |edit| edits.push(edit)).expect("a valid token");
+        assert_eq!(active.inodes(), other.inodes(), "a token is not an inode");
         let at = |tree: &Namespace, hours| verify(tree, HaState::Active, true, 7, hour(hours));
         assert_eq!(at(&other, 1), Err(TOKEN_UNKNOWN));
         assert_eq!(verify(&other, HaState::Active, false, 7, hour(1)), Err("RetriableException"));
@@ -99,5 +100,6 @@ mod tests {
         assert_eq!([at(&other, 23), at(&other, 24)], [Ok(()), Err(TOKEN_EXPIRED)]);
         assert!(other.apply(edits[1]));
         assert_eq!([at(&other, 43), at(&other, 44)], [Ok(()), Err(TOKEN_EXPIRED)]);
+        assert_eq!(other.digest(), active.digest());
     }
 }

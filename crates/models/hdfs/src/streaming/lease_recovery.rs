@@ -3,13 +3,11 @@
 //! The intervals are those of HBase's `RecoverLeaseFSUtils`.
 
 use hadr_core::engine::time::{Monotonic, SimDuration};
-use hadr_core::history::ContentHash;
 
 use super::StreamOutcome;
 use super::events::{FILE_RECOVERED, LEASE_RECOVERED};
 use super::io::Io;
 use crate::api::client_namenode::{ClientRequest, ClientResponse, FILE_NOT_FOUND};
-use crate::api::encoding::{Call, LeaseCall};
 
 /// The error of a recovery whose file was still open at the timeout.
 pub const LEASE_RECOVERY_TIMED_OUT: &str = "IOException: lease recovery timed out";
@@ -41,18 +39,18 @@ impl LeaseRecovery {
     pub(super) fn poll(&mut self, io: &mut Io<'_, '_>) {
         let now = io.ctx.now().monotonic;
         if now < self.next_attempt {
-            // Represents `isFileClosed`: only a closed file has a content hash.
+            // Represents `isFileClosed`.
             return io.call(ClientRequest::GetFileInfo { path: io.path });
         }
         self.next_attempt = now + ATTEMPT_TIMEOUT.times(self.attempts);
         self.attempts += 1;
-        io.call(Call::Lease(LeaseCall::RecoverLease, io.path).encode());
+        io.call(ClientRequest::RecoverLease { path: io.path });
     }
 
     pub(super) fn on_namenode(&self, result: &Result<ClientResponse, &str>, io: &mut Io<'_, '_>) {
         let is_closed = match result {
             Err(FILE_NOT_FOUND) => return io.fail(FILE_NOT_FOUND),
-            Ok(ClientResponse::FileInfo(Some(file))) => file.content != ContentHash::default(),
+            Ok(ClientResponse::FileInfo(Some(file))) => !file.is_open,
             other => *other == Ok(ClientResponse::Done(true)),
         };
         let elapsed = io.ctx.now().monotonic.since(self.started_at);

@@ -7,7 +7,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::random::rng::{Purpose, below};
 use hadr_core::engine::time::{Monotonic, SimDuration};
-use hadr_core::history::{ContentHash, OpId, Outcome, ServiceName};
+use hadr_core::history::{OpId, Outcome, ServiceName};
 use hadr_core::model::{Operation, Operations};
 use hadr_core::rpc::hadoop_ipc::CallId;
 
@@ -248,7 +248,7 @@ impl StreamWriter {
                 };
                 let Ok(ClientResponse::Listing { entries, more }) = result else { return };
                 for &(name, status) in &entries {
-                    if !status.directory && status.content == ContentHash::default() {
+                    if status.is_open {
                         self.recover_in_background(FilePath { directory, name }, ctx);
                     }
                 }

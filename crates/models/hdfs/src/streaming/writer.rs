@@ -17,7 +17,6 @@ use crate::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NOT_REPLICATED_YET,
 };
 use crate::api::data_transfer::{Allocated, Nodes, PoolBlock};
-use crate::api::encoding::{Call, LeaseCall};
 use crate::api::stream_transfer::{OpenBlock, PipelineStage, StreamMessage};
 use crate::streams::{MAX_BACKOFF, RECOVERIES_MAX, REPLACEMENTS_MAX};
 
@@ -78,12 +77,12 @@ pub(super) struct Writer {
 
 impl Writer {
     pub(super) fn create(io: &mut Io<'_, '_>) -> Writer {
-        io.call(Call::CreateStream(io.path).encode());
+        io.call(ClientRequest::CreateStream { path: io.path, create_parent: true });
         Writer::default()
     }
 
     pub(super) fn create_log(fails_fast: bool, io: &mut Io<'_, '_>) -> Writer {
-        io.call(Call::CreateStreamNonRecursive(io.path).encode());
+        io.call(ClientRequest::CreateStream { path: io.path, create_parent: false });
         Writer { is_log: true, fails_fast, ..Writer::default() }
     }
 
@@ -92,7 +91,7 @@ impl Writer {
     }
 
     pub(super) fn append(io: &mut Io<'_, '_>) -> Writer {
-        io.call(Call::Lease(LeaseCall::Append, io.path).encode());
+        io.call(ClientRequest::Append { path: io.path });
         Writer { is_reopening: true, ..Writer::default() }
     }
 
@@ -132,7 +131,7 @@ impl Writer {
         if !self.queue.acknowledged.is_empty()
             && mutation!("streaming/no-fsync-call", !self.is_persisted, false)
         {
-            let fsync = Call::Lease(LeaseCall::Fsync, io.path).encode();
+            let fsync = ClientRequest::Fsync { path: io.path };
             return self.call(State::Persisting, fsync, io);
         }
         self.report_flushes(io);

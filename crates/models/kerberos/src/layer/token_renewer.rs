@@ -6,8 +6,8 @@ use hadr_core::engine::{Ctx, Input, SimDuration, Tag, Wall};
 use hadr_core::model::Population;
 use hadr_core::rpc::hadoop_ipc::{RemoteException, ServerAddress};
 use hadr_core::rpc::retry::{Failure, ProxyId, RetryInvocationHandler};
-use hadr_hdfs::api::client_namenode::{ClientNamenode, ClientResponse};
-use hadr_hdfs::api::delegation_token::{TOKEN_EXPIRED, TOKEN_UNKNOWN, TokenCall};
+use hadr_hdfs::api::client_namenode::{ClientNamenode, ClientRequest, ClientResponse};
+use hadr_hdfs::api::delegation_token::{TOKEN_EXPIRED, TOKEN_UNKNOWN};
 use hadr_hdfs::api::namenode_protocol::CLIENT_PORT;
 use hadr_hdfs::file_system::ClientOptions;
 
@@ -62,8 +62,10 @@ impl TokenRenewer {
     pub(super) fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool {
         let is_own = match input {
             Input::Timer(Tag { kind: tags::RENEW_TOKEN, .. }) => {
-                let request =
-                    TokenCall { token: self.token, is_renewal: self.expiry.is_some() }.encode();
+                let request = match self.expiry {
+                    None => ClientRequest::GetDelegationToken { token: self.token },
+                    Some(_) => ClientRequest::RenewDelegationToken { token: self.token },
+                };
                 self.rpc.invoke(PROXY, request.class(), request, ctx);
                 true
             }
@@ -90,8 +92,8 @@ impl TokenRenewer {
         ctx: &mut Ctx<'_>,
     ) -> Option<SimDuration> {
         let expiry = match result {
-            Ok(response) => TokenCall::expiry(&response)?,
-            Err(Failure::Remote(RemoteException::Other(TOKEN_EXPIRED | TOKEN_UNKNOWN))) => {
+            Ok(ClientResponse::TokenExpiry(expiry)) => expiry,
+            Ok(_) | Err(Failure::Remote(RemoteException::Other(TOKEN_EXPIRED | TOKEN_UNKNOWN))) => {
                 return None;
             }
             Err(_) => return Some(RETRY_INTERVAL),

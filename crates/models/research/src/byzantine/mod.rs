@@ -9,7 +9,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, FileName, Interface, Record, World};
 use hadr_core::model::{CommandSpec, EventSpec, Placed, Population};
 use hadr_hdfs::protocol::namenode::edit::{Edit, EditOp};
-use hadr_hdfs::protocol::namenode::namespace::Change;
+use hadr_hdfs::protocol::namenode::namespace::{Change, Content};
 
 use crate::journal::record;
 use crate::pbft::keys::BYZANTINE_NODES;
@@ -57,7 +57,7 @@ impl Adversary {
         let mut op = edit.op;
         if let EditOp::Change(Change::Mkdir { content, .. } | Change::Add { content, .. }) = &mut op
         {
-            *content = Digest(edit.txid).with_words([version.into()]).0;
+            *content = Content::Hash(Digest(edit.txid).with_words([version.into()]).0);
         }
         Edit::new(edit.txid, op, edit.call)
     }

@@ -82,7 +82,8 @@ fn revision_of(items: &[KeyValue], key: Key) -> u64 {
 impl Operation {
     /// Returns the response instead if the call needs no store.
     pub(super) fn new(request: ClientRequest, record: Key) -> Result<Operation, CallResult> {
-        let add = |directory, content| Kind::Write(Write::Add(FileStatus { directory, content }));
+        let add =
+            |directory, content| Kind::Write(Write::Add(FileStatus::closed(directory, content)));
         let (kind, paths) = match request {
             ClientRequest::Mkdirs { path, content } => (add(true, content), vec![path]),
             ClientRequest::Create { path, content } => (add(false, content), vec![path]),
@@ -115,6 +116,13 @@ impl Operation {
             | ClientRequest::DeleteSnapshot { .. }
             | ClientRequest::GetSnapshotListing
             | ClientRequest::GetSnapshotDiffReport { .. }
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::RenameDirectory { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => return Err(Err(UNSUPPORTED)),
         };
         Ok(Operation { kind, paths, record, parents: Vec::new(), planned: WriteResult::Done })

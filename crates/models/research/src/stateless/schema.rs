@@ -45,11 +45,11 @@ pub(super) const fn call_record(client: ClientId, call: CallId) -> Key {
 }
 
 pub(super) fn encode_inode(status: FileStatus) -> Value {
-    [status.directory.into(), status.content.0].into()
+    [status.directory.into(), status.hash().unwrap_or_default().0].into()
 }
 
 pub(super) fn decode_inode(value: &Value) -> FileStatus {
-    FileStatus { directory: value[0] != 0, content: ContentHash(value[1]) }
+    FileStatus::closed(value[0] != 0, ContentHash(value[1]))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

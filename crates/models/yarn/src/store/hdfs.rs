@@ -187,7 +187,7 @@ impl HdfsStore {
                 }
                 (Some(Step::Reopen { key, word }), response) => {
                     let current = if let Some(ClientResponse::FileInfo(Some(file))) = response {
-                        file.content.0 ^ CONTENT_MASK
+                        file.hash().unwrap_or_default().0 ^ CONTENT_MASK
                     } else {
                         word
                     };
@@ -254,7 +254,7 @@ impl HdfsStore {
         let is_complete =
             |name: u64| mutation!("yarn/ignore-interrupted-update", name & 3 != TMP, name & 3 == 0);
         for (name, status) in entries.iter().filter(|(name, _)| is_complete(*name)) {
-            self.records.0.insert(name >> 2, status.content.0 ^ CONTENT_MASK);
+            self.records.0.insert(name >> 2, status.hash().unwrap_or_default().0 ^ CONTENT_MASK);
             if name & 3 == NEW {
                 self.replace(name >> 2);
             }

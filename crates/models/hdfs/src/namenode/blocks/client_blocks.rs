@@ -126,6 +126,13 @@ impl Blocks {
             | ClientRequest::SetReplication { .. }
             | ClientRequest::Msync
             | ClientRequest::GetHaServiceState
+            | ClientRequest::CreateStream { .. }
+            | ClientRequest::Append { .. }
+            | ClientRequest::Fsync { .. }
+            | ClientRequest::RecoverLease { .. }
+            | ClientRequest::RenameDirectory { .. }
+            | ClientRequest::GetDelegationToken { .. }
+            | ClientRequest::RenewDelegationToken { .. }
             | ClientRequest::RenewLease => unreachable!("not a block operation"),
         };
         done.map(ClientResponse::Done).map_err(exception)

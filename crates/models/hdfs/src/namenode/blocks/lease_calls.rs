@@ -9,7 +9,6 @@ use hadr_core::rpc::hadoop_ipc::RemoteException;
 use super::Blocks;
 use crate::api::client_namenode::FilePath;
 use crate::api::data_transfer::Allocated;
-use crate::api::encoding::{LeaseCall, REOPENED_CONTENT};
 use crate::namenode::client_calls::{exception, path};
 use crate::protocol::namenode::leases::Holder;
 use crate::protocol::namenode::namespace::{
@@ -18,6 +17,14 @@ use crate::protocol::namenode::namespace::{
 
 /// `HdfsConstants.LEASE_SOFTLIMIT_PERIOD`: after this, another writer may take over a file.
 const SOFT_LIMIT: SimDuration = SimDuration::from_secs(60);
+
+/// The calls of a streaming writer that concern its lease.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::namenode) enum LeaseCall {
+    Append,
+    Fsync,
+    RecoverLease,
+}
 
 /// The latest recovery of a streamed block.
 #[derive(Clone, Copy, Debug)]
@@ -58,8 +65,7 @@ impl Blocks {
                 if has_block && self.manager.live(block).count() < self.options.replication_min {
                     return Err(RemoteException::Retriable);
                 }
-                let content = REOPENED_CONTENT;
-                Ok((true, vec![Change::Add { parent, name, inode: inode.id, content }]))
+                Ok((true, vec![Change::Append { parent, name, inode: inode.id }]))
             }
             LeaseCall::Append if SOFT_LIMIT < self.leases.since_renewal(inode.id, now) => {
                 Ok((false, self.release(inode, (parent, name), tree, now)))

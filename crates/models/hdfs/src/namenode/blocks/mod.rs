@@ -23,11 +23,11 @@ use hadr_core::history::HistoryEvent;
 
 use self::action_checks::ActionChecks;
 use self::datanode_calls::DatanodeCalls;
+pub(super) use self::lease_calls::LeaseCall;
 pub(in super::super) use self::options::BlocksOptions;
 pub use self::options::BlocksSetup;
 use super::shared_journal::SharedJournal;
 use super::{NameNode, tags, tracepoints};
-use crate::api::encoding::REOPENED_CONTENT;
 use crate::protocol::namenode::blocks::datanodes::{DatanodeId, Datanodes};
 use crate::protocol::namenode::blocks::manager::{BlockManager, Unregistered};
 use crate::protocol::namenode::blocks::placement::Place;
@@ -135,7 +135,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.namespace.blocks().of(file).collect()
             }
             Change::UpdateBlock { block, .. } => vec![block],
-            Change::Add { inode, content: REOPENED_CONTENT, .. } => {
+            Change::Append { inode, .. } => {
                 let last = self.namespace.blocks().of(inode).last();
                 return last.into_iter().for_each(|block| blocks.manager.reopen(block));
             }
@@ -154,6 +154,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             | Change::Rename { .. }
             | Change::ReassignLease { .. }
             | Change::CreateSnapshot(_)
+            | Change::GetDelegationToken { .. }
+            | Change::RenewDelegationToken { .. }
             | Change::SetGenerationStamp(_) => return,
         };
         for id in touched {

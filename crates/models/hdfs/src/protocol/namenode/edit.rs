@@ -81,9 +81,12 @@ impl Mixer {
     fn change(&mut self, change: Change) {
         let words = match change {
             Change::Mkdir { parent, name, inode, content } => {
-                [3, parent.0, name.0, inode.0, content]
+                [3, parent.0, name.0, inode.0, content.digest()]
             }
-            Change::Add { parent, name, inode, content } => [4, parent.0, name.0, inode.0, content],
+            Change::Add { parent, name, inode, content } => {
+                [4, parent.0, name.0, inode.0, content.digest()]
+            }
+            Change::Append { parent, name, inode } => [16, parent.0, name.0, inode.0, 0],
             Change::Close { parent, name, last } => {
                 let last = last.unwrap_or_default();
                 [5, parent.0, name.0, last.block.0, last.generation]
@@ -100,6 +103,12 @@ impl Mixer {
             Change::SetReplication { file, replication } => [14, file.0, replication.into(), 0, 0],
             Change::CreateSnapshot(name) => [12, name, 0, 0, 0],
             Change::DeleteSnapshot(name) => [13, name, 0, 0, 0],
+            Change::GetDelegationToken { token, expiry, max_date } => {
+                [17, token.into(), expiry.as_nanos(), max_date.as_nanos(), 0]
+            }
+            Change::RenewDelegationToken { token, expiry } => {
+                [18, token.into(), expiry.as_nanos(), 0, 0]
+            }
         };
         words.into_iter().for_each(|word| self.add(word));
     }

@@ -182,11 +182,14 @@ impl Namespace {
             }
             Change::Mkdir { .. }
             | Change::Add { .. }
+            | Change::Append { .. }
             | Change::Close { .. }
             | Change::Delete { .. }
             | Change::Rename { .. }
             | Change::ReassignLease { .. }
             | Change::CreateSnapshot(_)
+            | Change::GetDelegationToken { .. }
+            | Change::RenewDelegationToken { .. }
             | Change::DeleteSnapshot(_) => unreachable!("not a block operation"),
         }
     }
@@ -195,12 +198,13 @@ impl Namespace {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::protocol::namenode::namespace::Content;
 
     #[test]
     fn retried_add_block_returns_same_block() {
         let mut tree = Namespace::formatted(0).with_blocks(100);
         let path = [Name(1), Name(2)];
-        tree.create(&path, 7, false, |_| ()).unwrap();
+        tree.create(&path, Content::Hash(7), false, |_| ()).unwrap();
         let mut edits = Vec::new();
         let first = tree.add_block(&path, None, 3, |edit| edits.push(edit)).unwrap();
         assert_eq!(tree.add_block(&path, None, 3, |edit| edits.push(edit)), Ok(first));

@@ -9,7 +9,6 @@ use hadr_core::mutation;
 
 use super::namespace::{Change, InodeId, Name};
 use super::retry_cache::CallKey;
-use crate::api::encoding::REOPENED_CONTENT;
 
 /// A client (`clientName`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,8 +30,8 @@ impl OpenFiles {
     /// Applies a new or replayed edit. Returns the holder if the edit grants a lease.
     pub fn apply(&mut self, change: Change, call: Option<CallKey>) -> Option<Holder> {
         match change {
-            Change::Add { parent, name, inode, content } => {
-                self.flushed.extend((content == REOPENED_CONTENT).then_some(inode));
+            Change::Add { parent, name, inode, .. } | Change::Append { parent, name, inode } => {
+                self.flushed.extend(matches!(change, Change::Append { .. }).then_some(inode));
                 let holder = call.map_or(NAMENODE, |call| Holder(call.client));
                 self.leases.insert(inode, (holder, (parent, name)));
                 return Some(holder);
@@ -63,6 +62,8 @@ impl OpenFiles {
             | Change::SetReplication { .. }
             | Change::CreateSnapshot(_)
             | Change::DeleteSnapshot(_)
+            | Change::GetDelegationToken { .. }
+            | Change::RenewDelegationToken { .. }
             | Change::SetGenerationStamp(_) => {}
         }
         None
@@ -164,6 +165,7 @@ impl Leases {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::protocol::namenode::namespace::Content;
 
     const WRITER: Holder = Holder(7);
     const FILE: InodeId = InodeId(9);
@@ -175,7 +177,8 @@ mod tests {
 
     fn with_open_file() -> Leases {
         let mut leases = Leases::new(SimDuration::from_secs(1_200));
-        let add = Change::Add { parent: ENTRY.0, name: ENTRY.1, inode: FILE, content: 0 };
+        let add =
+            Change::Add { parent: ENTRY.0, name: ENTRY.1, inode: FILE, content: Content::Hash(0) };
         leases.apply(add, Some(CallKey { client: WRITER.0, call: 1 }), at(0));
         leases
     }

@@ -3,13 +3,14 @@
 //! Upstream: Hadoop `FSDirectory`, `FSDirMkdirOp`, `FSDirWriteFileOp`, `FSDirDeleteOp`,
 //! `FSDirRenameOp`, `FSEditLogLoader.applyEditLogOpInternal` (3.4.1).
 
+use hadr_core::engine::time::Wall;
+
 use super::blocks::stored::{BlockId, StoredBlocks};
 use super::edit::Mixer;
 use super::file_blocks::Allocated;
 use super::known_lengths::{KnownLength, KnownLengths};
 use super::shared_map::SharedMap;
 use super::snapshots::Snapshots;
-use crate::api::encoding::{REOPENED_CONTENT, STREAMED_CONTENT, TRUNCATED_CONTENT};
 
 /// `INodeId`: sequential and never reused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,18 +32,48 @@ pub enum Kind {
     },
 }
 
+/// What the NameNode knows of a file's data. A directory has the content of the write that
+/// created it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// The hash of all that the writer intends to write, which the audit checks.
+    Hash(u64),
+    /// Records that only the DataNodes know.
+    Streamed,
+    /// Lease recovery closed the file, so it does not hold what the writer intended.
+    Truncated,
+}
+
+impl Content {
+    /// Its part of the hashes that compare edits and trees.
+    pub(super) const fn digest(self) -> u64 {
+        match self {
+            Content::Hash(hash) => hash,
+            Content::Streamed => u64::MAX - 1,
+            Content::Truncated => u64::MAX,
+        }
+    }
+}
+
+/// The validity of a delegation token, in calendar time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DelegationToken {
+    pub expiry: Wall,
+    /// No renewal extends the token beyond this time.
+    pub max_date: Wall,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Inode {
     pub id: InodeId,
     pub kind: Kind,
-    /// Hash of the content, checked by the audit.
-    pub content: u64,
+    pub content: Content,
 }
 
 impl Inode {
     /// Whether an open file belongs to a streaming writer.
     pub(crate) const fn is_streamed(&self) -> bool {
-        self.content == STREAMED_CONTENT
+        matches!(self.content, Content::Streamed)
     }
 }
 
@@ -50,21 +81,11 @@ impl Inode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// `OP_MKDIR`.
-    Mkdir {
-        parent: InodeId,
-        name: Name,
-        inode: InodeId,
-        /// Hash of the content.
-        content: u64,
-    },
+    Mkdir { parent: InodeId, name: Name, inode: InodeId, content: Content },
     /// `OP_ADD`: creates a file under construction.
-    Add {
-        parent: InodeId,
-        name: Name,
-        inode: InodeId,
-        /// Hash of the content.
-        content: u64,
-    },
+    Add { parent: InodeId, name: Name, inode: InodeId, content: Content },
+    /// `OP_APPEND`: reopens a closed file for a streaming writer.
+    Append { parent: InodeId, name: Name, inode: InodeId },
     /// `OP_CLOSE`.
     Close {
         parent: InodeId,
@@ -93,6 +114,10 @@ pub enum Change {
     CreateSnapshot(u64),
     /// `OP_DELETE_SNAPSHOT`.
     DeleteSnapshot(u64),
+    /// `OP_GET_DELEGATION_TOKEN`.
+    GetDelegationToken { token: u32, expiry: Wall, max_date: Wall },
+    /// `OP_RENEW_DELEGATION_TOKEN`.
+    RenewDelegationToken { token: u32, expiry: Wall },
 }
 
 /// An error from a namespace operation. The namespace is unchanged.
@@ -119,11 +144,12 @@ pub struct Namespace {
     base_inodes: u64,
     pub(super) children: SharedMap<(InodeId, Name), Inode>,
     last_inode_id: InodeId,
-    /// XOR of the hashes of all entries in `children`.
+    /// XOR of the hashes of all entries in `children` and `tokens`.
     digest: u64,
     pub(super) blocks: StoredBlocks,
     pub(super) lengths: KnownLengths,
     pub(super) snapshots: Snapshots,
+    tokens: SharedMap<u32, DelegationToken>,
 }
 
 impl Namespace {
@@ -137,6 +163,7 @@ impl Namespace {
             blocks: StoredBlocks::with_base(0, ROOT),
             lengths: KnownLengths::default(),
             snapshots: Snapshots::default(),
+            tokens: SharedMap::default(),
         }
     }
 
@@ -153,6 +180,10 @@ impl Namespace {
     /// `getFileInfo`.
     pub fn lookup(&self, path: &[Name]) -> Option<Inode> {
         find(&self.children, path)
+    }
+
+    pub fn delegation_token(&self, token: u32) -> Option<DelegationToken> {
+        self.tokens.get(token).copied()
     }
 
     /// How many children a directory has.
@@ -191,7 +222,7 @@ impl Namespace {
     pub fn mkdirs(
         &mut self,
         path: &[Name],
-        content: u64,
+        content: Content,
         mut log: impl FnMut(Change),
     ) -> Result<InodeId, Refusal> {
         let (mut parent, missing) = self.resolve_existing_prefix(path)?;
@@ -233,7 +264,7 @@ impl Namespace {
     pub fn create(
         &mut self,
         path: &[Name],
-        content: u64,
+        content: Content,
         overwrite: bool,
         mut log: impl FnMut(Change),
     ) -> Result<InodeId, Refusal> {
@@ -345,15 +376,15 @@ impl Namespace {
             Change::Mkdir { parent, name, inode, content } => {
                 self.add((parent, name), Inode { id: inode, kind: Kind::Directory, content })
             }
-            Change::Add { parent, name, inode: id, content: REOPENED_CONTENT } => {
+            Change::Append { parent, name, inode: id } => {
                 self.snapshots.on_append(id, &self.lengths);
                 self.blocks.reopen(id);
                 let open =
-                    Inode { id, kind: Kind::File { complete: false }, content: STREAMED_CONTENT };
+                    Inode { id, kind: Kind::File { complete: false }, content: Content::Streamed };
                 self.put((parent, name), open).is_some_and(|closed| closed.id == id)
             }
             Change::Add { parent, name, inode, content } => {
-                if content == STREAMED_CONTENT {
+                if content == Content::Streamed {
                     self.lengths.set(inode, KnownLength::default());
                 }
                 let kind = Kind::File { complete: false };
@@ -366,7 +397,7 @@ impl Namespace {
                     self.blocks.complete(inode.id);
                     self.lengths.on_block_ended(inode.id, &self.blocks);
                     let kind = Kind::File { complete: true };
-                    let content = if last.is_some() { TRUNCATED_CONTENT } else { inode.content };
+                    let content = if last.is_some() { Content::Truncated } else { inode.content };
                     self.put((parent, name), Inode { kind, content, ..inode }).is_some()
                 }
                 Some(_) | None => false,
@@ -399,7 +430,27 @@ impl Namespace {
                 }
                 None => false,
             },
+            Change::GetDelegationToken { token, expiry, max_date } => {
+                self.put_token(token, DelegationToken { expiry, max_date }).is_none()
+            }
+            Change::RenewDelegationToken { token, expiry } => {
+                let Some(issued) = self.delegation_token(token) else { return false };
+                self.put_token(token, DelegationToken { expiry, ..issued });
+                true
+            }
         }
+    }
+
+    fn put_token(&mut self, token: u32, validity: DelegationToken) -> Option<DelegationToken> {
+        let hash = |DelegationToken { expiry, max_date }| {
+            let mut hasher = Mixer(token.into());
+            hasher.add(expiry.as_nanos());
+            hasher.add(max_date.as_nanos());
+            hasher.0
+        };
+        let replaced = self.tokens.insert(token, validity);
+        self.digest ^= hash(validity) ^ replaced.map_or(0, hash);
+        replaced
     }
 
     fn add(&mut self, key: (InodeId, Name), inode: Inode) -> bool {
@@ -445,7 +496,7 @@ impl Namespace {
 }
 
 pub(super) fn find(tree: &SharedMap<(InodeId, Name), Inode>, path: &[Name]) -> Option<Inode> {
-    let root = Inode { id: ROOT, kind: Kind::Directory, content: 0 };
+    let root = Inode { id: ROOT, kind: Kind::Directory, content: Content::Hash(0) };
     path.iter().try_fold(root, |at, name| tree.get((at.id, *name)).copied())
 }
 
@@ -455,7 +506,9 @@ fn hash((parent, name): (InodeId, Name), inode: Inode) -> u64 {
         Kind::File { complete } => 1 + u64::from(complete),
     };
     let mut hasher = Mixer(kind);
-    [parent.0, name.0, inode.id.0, inode.content].into_iter().for_each(|word| hasher.add(word));
+    [parent.0, name.0, inode.id.0, inode.content.digest()]
+        .into_iter()
+        .for_each(|word| hasher.add(word));
     hasher.0
 }
 
@@ -472,20 +525,29 @@ mod tests {
     #[test]
     fn mkdirs_logs_one_edit_per_missing_component() {
         let (mut tree, mut edits) = (Namespace::formatted(0), 0);
-        tree.mkdirs(&path(&[1, 2, 3]), 9, |_| edits += 1).unwrap();
+        tree.mkdirs(&path(&[1, 2, 3]), Content::Hash(9), |_| edits += 1).unwrap();
         assert_eq!(edits, 3);
-        tree.mkdirs(&path(&[1, 2, 3]), 9, |_| edits += 1).unwrap();
+        tree.mkdirs(&path(&[1, 2, 3]), Content::Hash(9), |_| edits += 1).unwrap();
         assert_eq!(edits, 3);
-        tree.create(&path(&[1, 4]), 8, false, |_| edits += 1).unwrap();
-        assert_eq!(tree.mkdirs(&path(&[1, 4]), 9, |_| ()), Err(Refusal::AlreadyExists));
-        assert_eq!(tree.mkdirs(&path(&[1, 4, 5]), 9, |_| ()), Err(Refusal::ParentNotDirectory));
+        tree.create(&path(&[1, 4]), Content::Hash(8), false, |_| edits += 1).unwrap();
+        assert_eq!(
+            tree.mkdirs(&path(&[1, 4]), Content::Hash(9), |_| ()),
+            Err(Refusal::AlreadyExists)
+        );
+        assert_eq!(
+            tree.mkdirs(&path(&[1, 4, 5]), Content::Hash(9), |_| ()),
+            Err(Refusal::ParentNotDirectory)
+        );
     }
 
     #[test]
     fn creates_completes_and_recursively_deletes_file() {
         let mut tree = Namespace::formatted(100);
-        tree.create(&path(&[1, 2]), 8, false, |_| ()).unwrap();
-        assert_eq!(tree.create(&path(&[1, 2]), 8, false, |_| ()), Err(Refusal::AlreadyExists));
+        tree.create(&path(&[1, 2]), Content::Hash(8), false, |_| ()).unwrap();
+        assert_eq!(
+            tree.create(&path(&[1, 2]), Content::Hash(8), false, |_| ()),
+            Err(Refusal::AlreadyExists)
+        );
         assert!(tree.complete(&path(&[1, 2]), |_| ()).is_ok());
         let again = tree.complete(&path(&[1, 2]), |_| ());
         assert_eq!(again, Err(Refusal::NotUnderConstruction));
@@ -498,7 +560,7 @@ mod tests {
     fn listing_resumes_after_last_name() {
         let mut tree = Namespace::formatted(0);
         for name in [5, 1, 9, u64::MAX] {
-            tree.mkdirs(&path(&[7, name]), name, |_| ()).unwrap();
+            tree.mkdirs(&path(&[7, name]), Content::Hash(name), |_| ()).unwrap();
         }
         let at = tree.lookup(&path(&[7])).unwrap().id;
         let names = |(entries, more): (Vec<(Name, Inode)>, bool)| -> (Vec<u64>, bool) {
@@ -512,10 +574,10 @@ mod tests {
     #[test]
     fn rename_preserves_descendants() {
         let mut tree = Namespace::formatted(0);
-        tree.mkdirs(&path(&[1, 2]), 7, |_| ()).unwrap();
+        tree.mkdirs(&path(&[1, 2]), Content::Hash(7), |_| ()).unwrap();
         assert_eq!(tree.rename(&path(&[1]), &path(&[1, 3]), |_| ()), Err(Refusal::IntoItself));
         tree.rename(&path(&[1]), &path(&[5]), |_| ()).unwrap();
-        assert_eq!(tree.lookup(&path(&[5, 2])).unwrap().content, 7);
+        assert_eq!(tree.lookup(&path(&[5, 2])).unwrap().content, Content::Hash(7));
         assert_eq!(tree.lookup(&path(&[1])), None);
     }
 
@@ -529,7 +591,7 @@ mod tests {
             let mut edits = Vec::new();
             for (content, (step, a, b, c)) in steps.into_iter().enumerate() {
                 let (one, two) = (path(&[a, b, c]), path(&[b, c]));
-                let content = content as u64;
+                let content = Content::Hash(content as u64);
                 match step {
                     0 => drop(active.mkdirs(&one, content, |edit| edits.push(edit))),
                     1 => drop(active.create(&two, content, c == 0, |edit| edits.push(edit))),

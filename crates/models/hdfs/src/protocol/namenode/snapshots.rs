@@ -8,9 +8,10 @@ use hadr_core::collections::OrdMap;
 use hadr_core::mutation;
 
 use super::known_lengths::{KnownLength, KnownLengths};
-use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, find};
+use super::namespace::{
+    Change, Content, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, find,
+};
 use super::shared_map::SharedMap;
-use crate::api::encoding::{STREAMED_CONTENT, TRUNCATED_CONTENT};
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
 
@@ -215,12 +216,12 @@ impl Namespace {
         let mut changed = Vec::new();
         for (key, mut inode) in below(new) {
             let is_changed = if let Some(length) = self.length_in(to, inode.id, open_files) {
-                (inode.kind, inode.content) = (Kind::File { complete: true }, STREAMED_CONTENT);
+                (inode.kind, inode.content) = (Kind::File { complete: true }, Content::Streamed);
                 old.get(key).is_none_or(|earlier| earlier.id != inode.id)
                     || self.length_in(from, inode.id, open_files) != Some(length)
             } else {
                 inode.kind != Kind::File { complete: false }
-                    && inode.content != TRUNCATED_CONTENT
+                    && inode.content != Content::Truncated
                     && old.get(key) != Some(&inode)
             };
             if mutation!("sites/diff-ignores-new-files", is_changed, false) {
@@ -246,14 +247,14 @@ mod tests {
     fn diff_omits_lease_recovered_file() {
         let mut tree = Namespace::formatted(0);
         let path = [Name(1), Name(2)];
-        tree.create(&path, 7, false, |_| ()).unwrap();
+        tree.create(&path, Content::Hash(7), false, |_| ()).unwrap();
         let parent = tree.lookup(&path[..1]).unwrap().id;
         assert!(tree.apply(Change::Close {
             parent,
             name: path[1],
             last: Some(Default::default())
         }));
-        assert_ne!(tree.lookup(&path).unwrap().content, 7);
+        assert_eq!(tree.lookup(&path).unwrap().content, Content::Truncated);
         assert_eq!(tree.changed_between(None, None), Some(vec![]));
     }
 
@@ -261,7 +262,7 @@ mod tests {
     #[test]
     fn diff_reports_the_close_of_a_stream_only_if_open_files_are_captured() {
         let (mut tree, path) = (Namespace::formatted(0), [Name(1), Name(2)]);
-        tree.create(&path, STREAMED_CONTENT, false, |_| ()).unwrap();
+        tree.create(&path, Content::Streamed, false, |_| ()).unwrap();
         let block = tree.add_block(&path, None, 3, |_| ()).unwrap();
         tree.update_block(&path, block, |_| ()).unwrap(); // the first flush
         tree.create_snapshot(1, |_| ()).unwrap();
@@ -283,7 +284,7 @@ mod tests {
         let mut tree = Namespace::formatted(0);
         let path = |directory, name| [Name(directory), Name(name)];
         let make = |tree: &mut Namespace, at: [Name; 2], content| {
-            tree.create(&at, content, true, |_| ()).unwrap();
+            tree.create(&at, Content::Hash(content), true, |_| ()).unwrap();
             tree.complete(&at, |_| ()).unwrap();
         };
         make(&mut tree, path(1, 1), 11);
@@ -292,7 +293,7 @@ mod tests {
         make(&mut tree, path(1, 2), 22);
         make(&mut tree, path(2, 3), 13);
         // still open, so it appears in the next diff
-        tree.create(&path(2, 4), 14, false, |_| ()).unwrap();
+        tree.create(&path(2, 4), Content::Hash(14), false, |_| ()).unwrap();
         tree.delete(&path(1, 1), false, |_| ()).unwrap();
         tree.create_snapshot(2, |_| ()).unwrap();
         tree.complete(&path(2, 4), |_| ()).unwrap();
@@ -301,7 +302,7 @@ mod tests {
         let diff = |from, to| -> Option<Vec<([u64; 2], Option<u64>)>> {
             let all = tree.changed_between(from, to)?.into_iter();
             let diff = |changed: Changed| {
-                (changed.path.map(|name| name.0), changed.now.map(|inode| inode.content))
+                (changed.path.map(|name| name.0), changed.now.map(|inode| inode.content.digest()))
             };
             Some(all.map(diff).collect())
         };
@@ -319,7 +320,7 @@ mod tests {
         let mut tree = Namespace::formatted(0);
         let write = |tree: &mut Namespace, name| {
             let path = [Name(1), Name(name)];
-            tree.create(&path, name, false, |_| ()).unwrap();
+            tree.create(&path, Content::Hash(name), false, |_| ()).unwrap();
             let block = tree.add_block(&path, None, 3, |_| ()).unwrap();
             tree.complete(&path, |_| ()).unwrap();
             (path, block)

@@ -5,9 +5,10 @@
 
 use hadr_core::mutation;
 
-use super::namespace::{Change, Inode, Name, Namespace, ROOT, Refusal};
-use crate::api::encoding::TRASH_BIT;
+use super::namespace::{Change, Content, Inode, Name, Namespace, ROOT, Refusal};
 
+/// Stands for the `/user/USER/.Trash` prefix in the name of a directory.
+const TRASH_BIT: u64 = 1 << 63;
 /// The low bits hold the original directory. The bits above hold the checkpoint time in seconds
 /// (upstream: `yyMMddHHmmss`), or zero for `Current`.
 const DIRECTORY_BITS: u32 = 32;
@@ -41,7 +42,7 @@ impl Namespace {
             return Ok(false);
         }
         let current = trashed(directory, 0);
-        self.mkdirs(&[current], 0, &mut log)?;
+        self.mkdirs(&[current], Content::Hash(0), &mut log)?;
         let mut candidates = (0..).map(|nth: u64| Name(name.0 | nth << DUPLICATE_SHIFT));
         let free = candidates.find(|name| self.lookup(&[current, *name]).is_none());
         self.rename(&[directory, name], &[current, free.unwrap_or(name)], log)?;
@@ -96,7 +97,7 @@ mod tests {
         let mut tree = Namespace::formatted(0);
         let path = [Name(5), Name(1)];
         let write = |tree: &mut Namespace, content| {
-            tree.create(&path, content, false, |_| ()).unwrap();
+            tree.create(&path, Content::Hash(content), false, |_| ()).unwrap();
             tree.complete(&path, |_| ()).unwrap();
         };
         write(&mut tree, 7);
@@ -122,7 +123,7 @@ mod tests {
         let mut tree = Namespace::formatted(0);
         let files = [1, 2, 3].map(|name| [Name(5), Name(name)]);
         for (round, path) in (1..).zip(files) {
-            tree.create(&path, 7, false, |_| ()).unwrap();
+            tree.create(&path, Content::Hash(7), false, |_| ()).unwrap();
             tree.move_to_trash(path, |_| ()).unwrap();
             if round < 3 {
                 let changes = tree.empty_trash(round * 600, 86_400);

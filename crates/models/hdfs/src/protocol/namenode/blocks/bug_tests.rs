@@ -4,7 +4,7 @@
 use hadr_core::protocol::with_injected_bugs;
 
 use super::super::file_blocks::Allocated;
-use super::super::namespace::Namespace;
+use super::super::namespace::{Content, Namespace};
 use super::bugs::BUGS;
 use super::datanodes::DatanodeId;
 use super::manager::{Event, Recount, ReplicaState, Reported, Unregistered};
@@ -66,7 +66,7 @@ fn failover_does_not_delete_last_replica() {
 
 /// A block's generation stamps before and after one pipeline recovery.
 fn recovered(tree: &mut Namespace) -> [Allocated; 2] {
-    tree.create(&PATH, 7, false, |_| ()).unwrap();
+    tree.create(&PATH, Content::Hash(7), false, |_| ()).unwrap();
     let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
     let generation = tree.next_generation(&PATH, |_| ()).unwrap();
     let new = Allocated { generation, ..old };
@@ -86,7 +86,7 @@ fn queued_rbw_report_does_not_corrupt_replica() {
     let counted = without_and_with("HDFS-2742", |rules| {
         let (mut active, mut standby) = (Namespace::formatted(0), Namespace::formatted(0));
         let mut edits = Vec::new();
-        active.create(&PATH, 7, false, |edit| edits.push(edit)).unwrap();
+        active.create(&PATH, Content::Hash(7), false, |edit| edits.push(edit)).unwrap();
         let copy = active.add_block(&PATH, None, 3, |edit| edits.push(edit)).unwrap();
         let mut manager = manager(rules);
         manager.events(ONE, &[being_written(copy)], standby.blocks());

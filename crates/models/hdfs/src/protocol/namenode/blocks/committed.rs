@@ -56,12 +56,13 @@ mod tests {
     use super::super::rules::Rules;
     use super::super::tests::{PATH, finalized, manager};
     use super::*;
+    use crate::protocol::namenode::namespace::Content;
     use crate::protocol::namenode::namespace::Namespace;
 
     #[test]
     fn committed_block_completes_on_reports_or_recovery() {
         let mut tree = Namespace::formatted(0);
-        tree.create(&PATH, 7, false, |_| ()).unwrap();
+        tree.create(&PATH, Content::Hash(7), false, |_| ()).unwrap();
         let replica = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
         tree.add_block(&PATH, Some(replica.block), 3, |_| ()).unwrap();
         let mut manager = manager(Rules::CORRECT);

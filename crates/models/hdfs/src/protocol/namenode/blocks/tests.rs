@@ -7,7 +7,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration};
 use proptest::prelude::*;
 
 use super::super::file_blocks::Allocated;
-use super::super::namespace::{Name, Namespace};
+use super::super::namespace::{Content, Name, Namespace};
 use super::datanodes::{DatanodeId, DatanodeOptions, Datanodes};
 use super::manager::{BlockManager, Event, ReplicaState, Reported};
 use super::placement::{Place, Site};
@@ -89,7 +89,7 @@ pub(super) const fn finalized(copy: Allocated) -> Event {
 
 /// A closed file of one block.
 pub(super) fn file(tree: &mut Namespace) -> Allocated {
-    tree.create(&PATH, 7, false, |_| ()).unwrap();
+    tree.create(&PATH, Content::Hash(7), false, |_| ()).unwrap();
     let block = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
     tree.complete(&PATH, |_| ()).unwrap();
     block
@@ -109,7 +109,7 @@ pub(super) fn activate(manager: &mut BlockManager, tree: &Namespace, disks: &Dis
 fn standby_queues_reports_ahead_of_edits() {
     let (mut active, mut standby) = (Namespace::formatted(0), Namespace::formatted(0));
     let mut edits = Vec::new();
-    active.create(&PATH, 7, false, |edit| edits.push(edit)).unwrap();
+    active.create(&PATH, Content::Hash(7), false, |edit| edits.push(edit)).unwrap();
     let block = active.add_block(&PATH, None, 3, |edit| edits.push(edit)).unwrap();
     active.complete(&PATH, |edit| edits.push(edit)).unwrap();
     let mut manager = manager(Rules::CORRECT);
@@ -152,7 +152,7 @@ fn new_active_postpones_deletion_until_reports() {
 #[test]
 fn deletes_replica_that_missed_recovery() {
     let mut tree = Namespace::formatted(0);
-    tree.create(&PATH, 7, false, |_| ()).unwrap();
+    tree.create(&PATH, Content::Hash(7), false, |_| ()).unwrap();
     let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
     let generation = tree.next_generation(&PATH, |_| ()).unwrap();
     let new = Allocated { generation, ..old };
@@ -179,7 +179,7 @@ fn deletes_replica_that_missed_recovery() {
 #[test]
 fn new_generation_stamp_drops_stale_replica() {
     let mut tree = Namespace::formatted(0);
-    tree.create(&PATH, 7, false, |_| ()).unwrap();
+    tree.create(&PATH, Content::Hash(7), false, |_| ()).unwrap();
     let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
     let new = Allocated { generation: tree.next_generation(&PATH, |_| ()).unwrap(), ..old };
     let mut manager = manager(Rules::CORRECT);
