@@ -6,6 +6,7 @@
 use hadr_core::engine::process::{Interface, Port};
 use hadr_core::engine::time::SimDuration;
 
+use crate::acl::Credentials;
 use crate::protocol::state_machine::{Cxid, DataTree, Request, SessionId};
 use crate::protocol::zab::auth::Principal;
 use crate::protocol::zab::{Notification, Sid, ToLeader, ToLearner, Zxid};
@@ -69,7 +70,7 @@ pub enum QuorumMessage {
         touched: Vec<(SessionId, SimDuration)>,
     },
     /// A client request that a learner forwards to the leader.
-    Request { session: SessionId, cxid: Cxid, request: Request },
+    Request { session: SessionId, cxid: Cxid, request: Request, credentials: Credentials },
     /// A learner asks whether a reconnecting client's session is valid.
     Revalidate {
         session: SessionId,

@@ -46,7 +46,7 @@ const TREE_BYTES: SizeSpec = SizeSpec {
 /// ZooKeeper's registry entry.
 pub const SYSTEM: System = System {
     name: "zookeeper",
-    model_version: 13,
+    model_version: 14,
     roles: &[&[SERVER], &clients::ROLES, &[admin::ROLE]],
     interfaces: &[&INTERFACES],
     sections: &[KeySection {
@@ -83,9 +83,11 @@ const INTERFACES: [InterfaceSpec; 4] = [
         kinds: &[
             "connect",
             "connected",
+            "auth",
             "create",
             "delete",
             "setData",
+            "setACL",
             "check",
             "multi",
             "exists",

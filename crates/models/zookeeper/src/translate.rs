@@ -42,6 +42,7 @@ pub fn request(wire: &ZkRequest) -> Request {
         ZkRequest::Create { .. }
         | ZkRequest::Delete { .. }
         | ZkRequest::SetData { .. }
+        | ZkRequest::SetAcl { .. }
         | ZkRequest::Check { .. }
         | ZkRequest::Reconfig { .. }
         | ZkRequest::Multi(_) => Request::Write(op(wire)),
@@ -61,6 +62,7 @@ fn op(wire: &ZkRequest) -> Op {
         ZkRequest::SetData { path, data, version } => {
             Op::SetData { path: to_path(path), data: payload(*data), version: expected(*version) }
         }
+        ZkRequest::SetAcl { path, acl } => Op::SetAcl { path: to_path(path), acl: *acl },
         ZkRequest::Check { path, version } => {
             Op::Check { path: to_path(path), version: expected(*version) }
         }
@@ -136,6 +138,7 @@ const fn error(code: Code) -> ZkError {
         Code::NewConfigNoQuorum => ZkError::NewConfigNoQuorum,
         Code::ReconfigInProgress => ZkError::ReconfigInProgress,
         Code::ReconfigDisabled => ZkError::ReconfigDisabled,
+        Code::NoAuth => ZkError::NoAuth,
     }
 }
 

@@ -11,16 +11,17 @@ const fn error_name(error: ZkError) -> &'static str {
         ZkError::ConnectionLoss => "connection-loss",
         ZkError::SessionExpired => "session-expired",
         ZkError::RuntimeInconsistency => "runtime-inconsistency",
-        ZkError::BadArguments | ZkError::NewConfigNoQuorum | ZkError::ReconfigInProgress => {
-            "bad-arguments"
-        }
+        ZkError::BadArguments
+        | ZkError::NewConfigNoQuorum
+        | ZkError::ReconfigInProgress
+        | ZkError::ReconfigDisabled => "bad-arguments",
         ZkError::NoNode => "no-node",
         ZkError::BadVersion => "bad-version",
         ZkError::NoChildrenForEphemerals => "no-children-for-ephemerals",
         ZkError::NodeExists => "node-exists",
         ZkError::NotEmpty => "not-empty",
         ZkError::SessionMoved => "session-moved",
-        ZkError::NO_AUTH => "no-auth",
+        ZkError::NoAuth => "no-auth",
     }
 }
 

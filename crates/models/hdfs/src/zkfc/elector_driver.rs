@@ -295,6 +295,7 @@ const fn code(error: ZkError) -> Code {
         | ZkError::NewConfigNoQuorum
         | ZkError::ReconfigInProgress
         | ZkError::ReconfigDisabled
+        | ZkError::NoAuth
         | ZkError::SessionMoved => Code::Other,
     }
 }

@@ -136,6 +136,7 @@ impl Ensemble {
                 Ok(ZkAnswer::Done)
             }
             ZkRequest::Check { .. }
+            | ZkRequest::SetAcl { .. }
             | ZkRequest::Multi(_)
             | ZkRequest::GetChildren { .. }
             | ZkRequest::Sync
@@ -160,6 +161,7 @@ impl Ensemble {
                 }
                 None => ZkMessage::Connected { timeout: SimDuration::ZERO, session: 0 },
             },
+            ZkMessage::Auth(_) => ZkMessage::Authenticated,
             ZkMessage::Ping => ZkMessage::Pong,
             ZkMessage::Request { xid, request } => {
                 let owner = self.sessions.iter().find(|(_, session)| session.conn == conn);
@@ -171,6 +173,7 @@ impl Ensemble {
                 ZkMessage::Reply { xid, zxid: 1, result }
             }
             ZkMessage::Connected { .. }
+            | ZkMessage::Authenticated
             | ZkMessage::Pong
             | ZkMessage::Reply { .. }
             | ZkMessage::Watch { .. } => panic!("not a client message"),

@@ -135,12 +135,15 @@ impl ZkStore {
 
         let request = match step {
             Step::Ensure(path) => create_empty(path),
-            Step::Claim if !self.is_fenced => ZkRequest::set_acl(&self.root, Acl::OPEN),
+            Step::Claim if !self.is_fenced => {
+                ZkRequest::SetAcl { path: self.root.as_str().into(), acl: Acl::OPEN }
+            }
             Step::Claim => {
                 // ADMIN stays shared, so that the next active can take over in turn.
                 let shared = Perms::READ.union(Perms::WRITE).union(Perms::ADMIN);
                 let exclusive = Perms::CREATE.union(Perms::DELETE);
-                ZkRequest::set_acl(&self.root, Acl::new(curator.identity, exclusive, shared))
+                let acl = Acl::new(curator.identity, exclusive, shared);
+                ZkRequest::SetAcl { path: self.root.as_str().into(), acl }
             }
             Step::Read(key) => ZkRequest::GetData { path: self.path(*key), watch: false },
             Step::ReadOlder { .. } => ZkRequest::GetData { path: self.path(VERSION), watch: false },
@@ -199,7 +202,7 @@ impl ZkStore {
             (Step::Ensure(_), Err(ZkError::NodeExists))
             | (Step::Remove(_), Err(ZkError::NoNode))
             | (_, Ok(_)) => {}
-            (_, Err(ZkError::NO_AUTH)) => {
+            (_, Err(ZkError::NoAuth)) => {
                 ctx.log_error("KeeperException: NoAuth");
                 self.error = Some(StoreError::Fenced);
             }

@@ -373,10 +373,6 @@ impl ZkClientLib {
             let since = ctx.now().monotonic;
             self.outgoing.push_front(Packet { id: None, xid: 0, request, since });
         }
-        if let Some(request) = self.credentials.map(ZkRequest::add_auth) {
-            let since = ctx.now().monotonic;
-            self.outgoing.push_front(Packet { id: None, xid: 0, request, since });
-        }
         let connect = ZkMessage::Connect {
             last_zxid_seen: self.last_zxid,
             timeout: self.options.session_timeout,
@@ -395,7 +391,7 @@ impl ZkClientLib {
             (Phase::Connected(_), ZkMessage::Reply { xid, zxid, result }) => {
                 self.on_reply(xid, zxid, result)
             }
-            (Phase::Connected(_), ZkMessage::Pong) => true,
+            (Phase::Connected(_), ZkMessage::Pong | ZkMessage::Authenticated) => true,
             (Phase::Connected(_), ZkMessage::Watch { path, kind }) => {
                 if self.watches.on_event(&path, kind) {
                     self.events.push_back(ZkEvent::Watch { path, kind });
@@ -427,6 +423,11 @@ impl ZkClientLib {
         (self.timeout, self.session) = (timeout, session);
         self.hosts.on_connected();
         self.phase = Phase::Connected(conn);
+        // The credentials precede every queued request, whose permissions may depend on them.
+        if let Some(credentials) = self.credentials {
+            ctx.send::<ZkClient>(conn, ZkMessage::Auth(credentials));
+            self.last_send = ctx.now().monotonic;
+        }
         if self.reported == ReportedState::Disconnected {
             self.reported = ReportedState::SyncConnected;
             self.events.push_back(ZkEvent::SyncConnected);

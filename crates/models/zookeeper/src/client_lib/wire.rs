@@ -8,6 +8,8 @@ use std::sync::Arc;
 use hadr_core::engine::process::{Interface, RpcRole};
 use hadr_core::engine::time::SimDuration;
 
+use crate::acl::{Acl, Credentials, ENTRY_BYTES};
+
 /// The interface between ZooKeeper clients and servers.
 pub struct ZkClient;
 
@@ -74,6 +76,11 @@ pub enum ZkRequest {
         data: ZnodeData,
         /// Expected version of the payload.
         version: Option<u32>,
+    },
+    /// Replaces a node's ACL, whatever its version. It needs the ADMIN permission.
+    SetAcl {
+        path: ZnodePath,
+        acl: Acl,
     },
     /// Checks a node's version. Valid only inside `Multi`.
     Check {
@@ -147,6 +154,8 @@ pub enum ZkError {
     ReconfigInProgress,
     /// -123.
     ReconfigDisabled,
+    /// -102: the ACL denies the operation.
+    NoAuth,
 }
 
 /// The response to a successful request.
@@ -156,7 +165,7 @@ pub enum ZkAnswer {
     Done,
     /// create: the final path.
     Created(ZnodePath),
-    /// exists, setData.
+    /// exists, setData, setACL.
     Stat(ZnodeStat),
     /// getData.
     Data(ZnodeData, ZnodeStat),
@@ -196,6 +205,10 @@ pub enum ZkMessage {
         timeout: SimDuration,
         session: u64,
     },
+    /// Client: `addAuth`. The credentials apply to the later requests on this connection.
+    Auth(Credentials),
+    /// Server: the answer to `Auth`.
+    Authenticated,
     /// Client: a numbered request.
     Request {
         /// The request number. Replies arrive in the same order.
@@ -225,10 +238,11 @@ impl Interface for ZkClient {
         match message {
             ZkMessage::Connect { .. } => "connect",
             ZkMessage::Connected { .. } => "connected",
+            ZkMessage::Auth(_) => "auth",
             ZkMessage::Request { request, .. } => request.name(),
             ZkMessage::Ping => "ping",
             ZkMessage::Pong => "pong",
-            ZkMessage::Reply { .. } => "reply",
+            ZkMessage::Reply { .. } | ZkMessage::Authenticated => "reply",
             ZkMessage::Watch { .. } => "notification",
         }
     }
@@ -243,6 +257,8 @@ impl Interface for ZkClient {
             ZkMessage::Reply { xid, .. } => Some(RpcRole::Answers(*xid)),
             ZkMessage::Connect { .. }
             | ZkMessage::Connected { .. }
+            | ZkMessage::Auth(_)
+            | ZkMessage::Authenticated
             | ZkMessage::Ping
             | ZkMessage::Pong
             | ZkMessage::Watch { .. } => None,
@@ -256,7 +272,8 @@ impl Interface for ZkClient {
             ZkMessage::Connected { .. } => 41,
             ZkMessage::Request { request, .. } => LENGTH_AND_HEADER + request.bytes(),
             ZkMessage::Ping => LENGTH_AND_HEADER,
-            ZkMessage::Pong => 20,
+            ZkMessage::Auth(_) => LENGTH_AND_HEADER + ENTRY_BYTES,
+            ZkMessage::Pong | ZkMessage::Authenticated => 20,
             ZkMessage::Reply { result, .. } => 20 + result.as_ref().map_or(0, ZkAnswer::bytes),
             ZkMessage::Watch { path, .. } => 28 + text(path),
         }
@@ -274,6 +291,7 @@ impl ZkRequest {
             ZkRequest::Create { .. } => "create",
             ZkRequest::Delete { .. } => "delete",
             ZkRequest::SetData { .. } => "setData",
+            ZkRequest::SetAcl { .. } => "setACL",
             ZkRequest::Check { .. } => "check",
             ZkRequest::Multi(_) => "multi",
             ZkRequest::Exists { .. } => "exists",
@@ -291,6 +309,7 @@ impl ZkRequest {
             ZkRequest::Create { path, data, .. } => text(path) + 4 + data.bytes + 35,
             ZkRequest::Delete { path, .. } | ZkRequest::Check { path, .. } => text(path) + 4,
             ZkRequest::SetData { path, data, .. } => text(path) + 8 + data.bytes,
+            ZkRequest::SetAcl { path, .. } => text(path) + 8 + 2 * ENTRY_BYTES,
             ZkRequest::Multi(parts) => parts.iter().map(|part| 9 + part.bytes()).sum::<u32>() + 9,
             ZkRequest::Exists { path, .. }
             | ZkRequest::GetData { path, .. }

@@ -15,6 +15,7 @@ use super::front_end::Forwarded;
 use super::pipeline::PendingRequest;
 use super::roles::Serving;
 use super::throttle::Throttle;
+use crate::acl::Credentials;
 use crate::api::{ZkClient, ZkMessage};
 use crate::protocol::state_machine::{
     CommitProcessor, Cxid, Op, Owner, Prep, Request, SessionId, SessionTracker, TouchTable,
@@ -32,6 +33,7 @@ pub(super) struct Client {
     pub(super) session: Option<SessionId>,
     pub(super) timeout: SimDuration,
     pub(super) ready: bool,
+    pub(super) credentials: Credentials,
 }
 
 /// The volatile state of the client port and request pipeline.
@@ -75,7 +77,8 @@ impl ZooKeeperServer {
         let watcher = WatcherId(self.clients.last_watcher_id);
         self.clients.conn_by_watcher.insert(watcher, conn);
         let timeout = SimDuration::ZERO;
-        let client = Client { from, watcher, session: None, timeout, ready: false };
+        let credentials = Credentials::default();
+        let client = Client { from, watcher, session: None, timeout, ready: false, credentials };
         self.clients.conns.insert(conn, client);
     }
 
@@ -114,8 +117,16 @@ impl ZooKeeperServer {
             ZkMessage::Request { xid, request } => {
                 self.request(conn, xid, translate::request(&request), ctx);
             }
+            // It bypasses the request pipeline, and so takes no transaction.
+            ZkMessage::Auth(credentials) => {
+                if let Some(client) = self.clients.conns.get_mut(&conn) {
+                    client.credentials = credentials;
+                    ctx.send::<ZkClient>(conn, ZkMessage::Authenticated);
+                }
+            }
             ZkMessage::Ping => self.ping(conn, ctx),
             ZkMessage::Connected { .. }
+            | ZkMessage::Authenticated
             | ZkMessage::Pong
             | ZkMessage::Reply { .. }
             | ZkMessage::Watch { .. } => self.close_client(conn, ctx),

@@ -14,6 +14,7 @@ use hadr_core::model::{Build, Placed};
 use super::pipeline::PendingRequest;
 use super::roles::Serving;
 use super::{START, ZooKeeperServer, metrics};
+use crate::acl::Credentials;
 use crate::api::{CLIENT_PORT, ZkClient};
 use crate::options::ServerOptions;
 use crate::protocol::state_machine::{
@@ -30,15 +31,15 @@ pub const FIRST_FREE_TAG: u32 = 100;
 /// What a server asks of the leader for one of its clients.
 #[derive(Clone, Debug)]
 pub enum Forwarded {
-    Request { session: SessionId, cxid: Cxid, request: Request },
+    Request { session: SessionId, cxid: Cxid, request: Request, credentials: Credentials },
     Revalidate { session: SessionId, timeout: SimDuration },
 }
 
 impl From<Forwarded> for QuorumMessage {
     fn from(forwarded: Forwarded) -> QuorumMessage {
         match forwarded {
-            Forwarded::Request { session, cxid, request } => {
-                QuorumMessage::Request { session, cxid, request }
+            Forwarded::Request { session, cxid, request, credentials } => {
+                QuorumMessage::Request { session, cxid, request, credentials }
             }
             Forwarded::Revalidate { session, timeout } => {
                 QuorumMessage::Revalidate { session, timeout }
@@ -157,11 +158,11 @@ impl FrontEnd {
     pub fn on_forwarded(&mut self, from: Sid, forwarded: Forwarded, ctx: &mut Ctx<'_>) {
         let link = Link(from.0.into());
         match forwarded {
-            Forwarded::Request { session, cxid, request: Request::Sync } => {
+            Forwarded::Request { session, cxid, request: Request::Sync, .. } => {
                 self.propose(LogEntry::Sync { session, cxid });
             }
-            Forwarded::Request { session, cxid, request } => {
-                self.server.on_forwarded_request((session, cxid), &request, link, ctx);
+            Forwarded::Request { session, cxid, request, credentials } => {
+                self.server.on_forwarded_request((session, cxid), &request, credentials, link, ctx);
             }
             Forwarded::Revalidate { session, timeout } => {
                 let is_local = from == self.options().zab.me;

@@ -16,6 +16,7 @@ use super::expiry_check::ExpiryCheck;
 use super::front_end::{Forwarded, LogEntry};
 use super::roles::Serving;
 use super::{ZooKeeperServer, kind};
+use crate::acl::Credentials;
 use crate::api::{ZkClient, ZkMessage};
 use crate::protocol::state_machine::{
     Answer, Applied, Change, Code, Cxid, Op, Owner, Prepared, Request, SessionId, SessionTracker,
@@ -88,10 +89,16 @@ impl ZooKeeperServer {
         pending: PendingRequest,
         ctx: &mut Ctx<'_>,
     ) {
+        let mut credentials = Credentials::default();
+        if let PendingRequest::Request(conn, ..) = &pending
+            && let Some(client) = self.clients.conns.get(conn)
+        {
+            credentials = client.credentials;
+        }
         match self.serving {
             Serving::Stopped => {}
             Serving::AsLeader(_) => {
-                let source = Source { session, cxid, owner: Owner::Leader };
+                let source = Source { session, cxid, owner: Owner::Leader, credentials };
                 match self.prepare(source, &request, ctx) {
                     Some(Prepared::Propose(txn)) => {
                         self.enqueue(session, Some(cxid), pending, ctx);
@@ -117,7 +124,7 @@ impl ZooKeeperServer {
                 let write = request.needs_commit(true).then_some(cxid);
                 self.enqueue(session, write, pending, ctx);
                 if write.is_some() {
-                    self.forward(Forwarded::Request { session, cxid, request }, ctx);
+                    self.forward(Forwarded::Request { session, cxid, request, credentials }, ctx);
                 }
             }
         }
@@ -174,10 +181,11 @@ impl ZooKeeperServer {
         &mut self,
         (session, cxid): (SessionId, Cxid),
         request: &Request,
+        credentials: Credentials,
         link: Link,
         ctx: &mut Ctx<'_>,
     ) {
-        let source = Source { session, cxid, owner: Owner::Handler(link.0) };
+        let source = Source { session, cxid, owner: Owner::Handler(link.0), credentials };
         if *request == Request::Sync {
             let Some(leader) = self.peer.as_ref().and_then(|peer| peer.leader()) else { return };
             if leader.has_outstanding() {
@@ -305,6 +313,7 @@ impl ZooKeeperServer {
             Txn::Create { .. }
             | Txn::Delete { .. }
             | Txn::SetData { .. }
+            | Txn::SetAcl { .. }
             | Txn::Check { .. }
             | Txn::Multi(_)
             | Txn::Reconfig { .. }
@@ -367,14 +376,15 @@ impl ZooKeeperServer {
         ctx: &mut Ctx<'_>,
     ) -> Option<Result<Answer, Code>> {
         let client = self.clients.conns.get(&conn)?;
-        let (watcher, session) = (client.watcher, client.session.unwrap_or_default());
+        let watcher = client.watcher;
+        let identity = client.credentials.identity;
         let tree = match &self.peer {
             Some(peer) => peer.database().tree(),
             None => self.external.as_ref()?.database.tree(),
         };
         match request {
             Request::Read(read) => {
-                let result = tree.read_as(session, read);
+                let result = tree.read_as(identity, read);
                 self.clients.watches.register(watcher, read, &result);
                 if let Serving::AsLeader(epoch) = self.serving {
                     let (resource, term) = (self.options.log, Term(u64::from(epoch.0)));
@@ -428,7 +438,12 @@ impl ZooKeeperServer {
         let SessionId(id) = session;
         let fields = [id >> 56, id >> 16 & 0xff_ffff_ffff, id & 0xffff, 0];
         ctx.record(HistoryEvent::Noted { name: tracepoints::EXPIRED.event_name(), fields });
-        let source = Source { session, cxid: Cxid(0), owner: Owner::Leader };
+        let source = Source {
+            session,
+            cxid: Cxid(0),
+            owner: Owner::Leader,
+            credentials: Credentials::default(),
+        };
         self.propose_remote(source, &Request::Write(Op::CloseSession), ctx);
     }
 }

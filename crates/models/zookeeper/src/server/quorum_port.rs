@@ -187,8 +187,8 @@ impl ZooKeeperServer {
                 self.reset_read_timeout(zab::Timer::Handler(link), ctx);
                 self.on_touch_report(&touched, ctx);
             }
-            QuorumMessage::Request { session, cxid, request } => {
-                self.on_forwarded_request((session, cxid), &request, link, ctx);
+            QuorumMessage::Request { session, cxid, request, credentials } => {
+                self.on_forwarded_request((session, cxid), &request, credentials, link, ctx);
             }
             QuorumMessage::Revalidate { session, timeout } => {
                 let valid = self.revalidate(session, timeout, Owner::Handler(link.0), ctx);

@@ -16,7 +16,7 @@ use super::tree::{DataTree, NodeView};
 use super::types::{
     Code, CreateMode, Cxid, Data, Op, Path, Request, SessionId, SessionTxn, Txn, Version, Zxid,
 };
-use crate::acl::{AccessChange, Credentials, Perms};
+use crate::acl::{Credentials, Perms};
 
 /// The origin of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +27,8 @@ pub struct Source {
     pub cxid: Cxid,
     /// The leader's own port, or a learner's handler.
     pub owner: Owner,
+    /// What the client presented on its connection (`Request.authInfo`).
+    pub credentials: Credentials,
 }
 
 /// The result of preparing a request.
@@ -53,8 +55,6 @@ struct ChangeRecord {
 pub struct Prep {
     outstanding: VecDeque<ChangeRecord>,
     newest: OrdMap<Path, ChangeRecord>,
-    /// Credentials that this leader has proposed.
-    credentials: OrdMap<SessionId, Credentials>,
 }
 
 /// Stages one request's changes on top of the tree and the outstanding changes.
@@ -88,9 +88,7 @@ impl Prep {
         {
             db.enter_session(source.session, *timeout);
         }
-        let session = source.session;
-        let credentials =
-            self.credentials.get(&session).copied().unwrap_or_else(|| db.credentials(session));
+        let Source { session, credentials, .. } = source;
         let mut builder =
             TxnBuilder { prep: self, db, zxid, session, credentials, staged: Vec::new() };
         let txn = match op {
@@ -103,12 +101,14 @@ impl Prep {
                 tracker.set_closing(source.session);
                 Ok(builder.close_session())
             }
-            Op::Create { .. } | Op::Delete { .. } | Op::SetData { .. } | Op::Check { .. } => {
-                tracker
-                    .check(source.session, source.owner)
-                    .map_err(Code::from)
-                    .and_then(|()| builder.prepare_op(op))
-            }
+            Op::Create { .. }
+            | Op::Delete { .. }
+            | Op::SetData { .. }
+            | Op::SetAcl { .. }
+            | Op::Check { .. } => tracker
+                .check(source.session, source.owner)
+                .map_err(Code::from)
+                .and_then(|()| builder.prepare_op(op)),
             // With reconfiguration enabled, the leader calls `Reconfig::prepare` instead.
             Op::Reconfig(_) => Err(Code::ReconfigDisabled),
             Op::Multi(ops) => match tracker.check(source.session, source.owner) {
@@ -116,10 +116,7 @@ impl Prep {
                 Err(refusal) => Ok(refused_multi(ops, 0, refusal.into(), Vec::new())),
             },
         };
-        let TxnBuilder { staged, credentials: presented, .. } = builder;
-        if presented != credentials {
-            self.credentials.insert(session, presented);
-        }
+        let staged = builder.staged;
         if txn.is_ok() {
             for record in staged {
                 self.newest.insert(record.path.clone(), record.clone());
@@ -170,17 +167,6 @@ impl TxnBuilder<'_> {
         node.acl.check(self.credentials.identity, needed).map(|()| node)
     }
 
-    fn change_access(&mut self, change: AccessChange) -> Result<(), Code> {
-        match change {
-            AccessChange::AddAuth(credentials) => self.credentials = credentials,
-            AccessChange::SetAcl(path, acl) => {
-                let node = self.permitted(&path, Perms::ADMIN)?;
-                self.stage(path, Some(NodeView { acl, ..node }));
-            }
-        }
-        Ok(())
-    }
-
     fn stage(&mut self, path: Path, after: Option<NodeView>) {
         self.staged.push(ChangeRecord { zxid: self.zxid, path, after });
     }
@@ -190,14 +176,15 @@ impl TxnBuilder<'_> {
             Op::Create { path, data, mode } => self.create(path, *data, *mode),
             Op::Delete { path, version } => self.delete(path, *version),
             Op::SetData { path, data, version } => {
-                if let Some(change) = AccessChange::decode(path, *data) {
-                    self.change_access(change)?;
-                    return Ok(Txn::SetData { path: path.clone(), data: *data, version: 0 });
-                }
                 let node = self.permitted(path, Perms::WRITE)?;
                 let version = check_version(node, *version)? + 1;
                 self.stage(path.clone(), Some(NodeView { version, ..node }));
                 Ok(Txn::SetData { path: path.clone(), data: *data, version })
+            }
+            Op::SetAcl { path, acl } => {
+                let node = self.permitted(path, Perms::ADMIN)?;
+                self.stage(path.clone(), Some(NodeView { acl: *acl, ..node }));
+                Ok(Txn::SetAcl { path: path.clone(), acl: *acl })
             }
             Op::Check { path, version } => {
                 check_version(self.permitted(path, Perms::READ)?, *version)?;
@@ -245,7 +232,7 @@ impl TxnBuilder<'_> {
         let acl = self.credentials.default_acl;
         let new = NodeView { version: 0, creations: 0, owner, children: 0, acl };
         self.stage(path.clone(), Some(new));
-        Ok(Txn::Create { path, data, ephemeral_owner: owner, parent_cversion: creations })
+        Ok(Txn::Create { path, data, acl, ephemeral_owner: owner, parent_cversion: creations })
     }
 
     fn delete(&mut self, path: &Path, version: Version) -> Result<Txn, Code> {

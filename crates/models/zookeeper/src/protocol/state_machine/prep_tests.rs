@@ -51,7 +51,11 @@ impl Harness {
     }
 
     fn submit(&mut self, session: SessionId, op: Op) -> Txn {
-        let source = Source { session, cxid: Cxid(1), owner: Owner::Leader };
+        self.submit_as(session, Credentials::default(), op)
+    }
+
+    fn submit_as(&mut self, session: SessionId, credentials: Credentials, op: Op) -> Txn {
+        let source = Source { session, cxid: Cxid(1), owner: Owner::Leader, credentials };
         let zxid = self.zxid.next();
         let at = (Monotonic::default(), &mut self.db, &mut self.tracker);
         match self.prep.prepare(source, &Request::Write(op), zxid, at) {
@@ -227,7 +231,7 @@ fn multi_is_atomic_and_reports_failed_op() {
 fn reads_pass_or_are_refused_without_a_transaction() {
     let mut harness = Harness::with_sessions();
     let mut read = |session, owner| {
-        let source = Source { session, cxid: Cxid(1), owner };
+        let source = Source { session, cxid: Cxid(1), owner, credentials: Credentials::default() };
         let request = Request::Read(Read::Exists { path: "/".into(), watch: false });
         let at = (Monotonic::default(), &mut harness.db, &mut harness.tracker);
         harness.prep.prepare(source, &request, Zxid::of(Epoch(1), 99), at)
@@ -285,7 +289,11 @@ impl ReferenceTree {
                 }
                 granted
             }
-            Op::SetData { .. } | Op::Check { .. } | Op::Multi(_) | Op::Reconfig(_) => {
+            Op::SetData { .. }
+            | Op::SetAcl { .. }
+            | Op::Check { .. }
+            | Op::Multi(_)
+            | Op::Reconfig(_) => {
                 panic!("not generated")
             }
         }
@@ -367,32 +375,24 @@ proptest! {
 #[test]
 fn acls_apply_to_outstanding_changes_and_reads() {
     use crate::acl::{Acl, Identity};
-    use crate::api::{ZkError, ZkRequest};
-    use crate::translate;
 
-    let op = |wire| {
-        let Request::Write(op) = translate::request(&wire) else { panic!("not a write") };
-        op
-    };
-    let is_denied = |txn| {
-        let Txn::Error { code } = txn else { return false };
-        translate::result(Err(code)) == Err(ZkError::NO_AUTH)
-    };
+    let is_denied = |txn| txn == Txn::Error { code: Code::NoAuth };
     let ann = Identity::named("sasl:ann");
     let acl = |world| Acl::new(ann, Perms::ALL, world);
     let mut harness = Harness::with_sessions();
-    harness.submit(ANN, op(ZkRequest::add_auth(Credentials::new(ann, acl(Perms::NONE)))));
-    harness.submit(ANN, create("/a", CreateMode::PERSISTENT));
-    assert!(!is_denied(harness.submit(ANN, create("/a/b", CreateMode::PERSISTENT))));
-    let take_over = op(ZkRequest::set_acl("/a", Acl::OPEN));
+    let as_ann = Credentials::new(ann, acl(Perms::NONE));
+    harness.submit_as(ANN, as_ann, create("/a", CreateMode::PERSISTENT));
+    assert!(!is_denied(harness.submit_as(ANN, as_ann, create("/a/b", CreateMode::PERSISTENT))));
+    let take_over = Op::SetAcl { path: "/a".into(), acl: Acl::OPEN };
     let child = create("/a/c", CreateMode::PERSISTENT);
     for denied in [child.clone(), delete("/a/b"), set("/a", Version::Any), take_over] {
         assert!(is_denied(harness.submit(BOB, denied)));
     }
     harness.commit_all();
     let read = Read::GetData { path: "/a".into(), watch: false };
-    assert!(harness.db.read_as(ANN, &read).is_ok() && harness.db.read_as(BOB, &read).is_err());
-    harness.submit(ANN, op(ZkRequest::set_acl("/a", acl(Perms::CREATE))));
+    assert!(harness.db.read_as(ann, &read).is_ok());
+    assert_eq!(harness.db.read_as(Identity::ANONYMOUS, &read), Err(Code::NoAuth));
+    harness.submit_as(ANN, as_ann, Op::SetAcl { path: "/a".into(), acl: acl(Perms::CREATE) });
     assert!(!is_denied(harness.submit(BOB, child)));
     assert!(is_denied(harness.submit(BOB, delete("/a/c"))));
 }

@@ -3,9 +3,6 @@
 //! Follows ZooKeeper 3.8.4 `server/DataTree.java`, `ZKDatabase.java` and `FinalRequestProcessor`.
 //! Quotas, the `/zookeeper` subtree and the ACL cache are not modelled.
 
-#[path = "tree_access.rs"]
-mod access;
-
 use std::sync::Arc;
 
 use hadr_core::collections::{OrdMap, OrdSet};
@@ -15,7 +12,7 @@ use hadr_core::mutation;
 use super::types::{
     Answer, Change, ChangeKind, Code, Data, Fnv, Path, Read, SessionId, SessionTxn, Stat, Txn, Zxid,
 };
-use crate::acl::{AccessChange, Acl, Credentials};
+use crate::acl::{Acl, Identity, Perms};
 use crate::protocol::zab::{Machine, Voters};
 
 /// A node as stored. `creations` is upstream's internal cversion.
@@ -38,8 +35,6 @@ struct Node {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataTree {
     nodes: Arc<OrdMap<Path, Node>>,
-    /// Kept after a session ends, so that replay over a newer snapshot creates the same ACLs.
-    credentials: Arc<OrdMap<SessionId, Credentials>>,
     ephemerals: Arc<OrdMap<SessionId, OrdSet<Path>>>,
     sessions: Arc<OrdMap<SessionId, SimDuration>>,
     /// A digest of all nodes and sessions, updated incrementally like upstream's `AdHash`.
@@ -103,7 +98,7 @@ impl Node {
         let mut hash = Fnv::new();
         hash.text(path).data(self.data).word(self.owner.map_or(0, |owner| owner.0));
         hash.word(self.czxid.0).word(self.mzxid.0).word(self.pzxid.0);
-        hash.word(self.version.into()).word(u64::from(self.creations) ^ self.acl.0 << 27);
+        hash.word(self.version.into()).word(u64::from(self.creations) ^ self.acl.digest());
         std::mem::replace(&mut self.digest, hash.finish()) ^ self.digest
     }
 
@@ -137,7 +132,6 @@ impl DataTree {
     pub fn new() -> DataTree {
         DataTree {
             nodes: Arc::new(OrdMap::from([(Path::from("/"), Node::default())])),
-            credentials: Arc::default(),
             ephemerals: Arc::default(),
             sessions: Arc::default(),
             digest: 0,
@@ -198,6 +192,7 @@ impl DataTree {
             Txn::Create { .. }
             | Txn::Delete { .. }
             | Txn::SetData { .. }
+            | Txn::SetAcl { .. }
             | Txn::Check { .. }
             | Txn::Multi(_)
             | Txn::Reconfig { .. }
@@ -234,6 +229,17 @@ impl DataTree {
         })
     }
 
+    /// Answers a read if the ACL permits it. Since 3.8.4 that includes `exists` (ZOOKEEPER-2590).
+    pub(crate) fn read_as(&self, identity: Identity, read: &Read) -> Result<Answer, Code> {
+        let (Read::Exists { path, .. }
+        | Read::GetData { path, .. }
+        | Read::GetChildren { path, .. }) = read;
+        if let Some(node) = self.nodes.get(path) {
+            node.acl.check(identity, Perms::READ)?;
+        }
+        self.read(read)
+    }
+
     pub fn stat(&self, path: &Path) -> Option<Stat> {
         self.nodes.get(path).map(Node::stat)
     }
@@ -257,23 +263,20 @@ impl DataTree {
         changes: &mut Vec<Change>,
     ) -> Result<Answer, Code> {
         match txn {
-            Txn::Create { path, data, ephemeral_owner, parent_cversion } => {
+            Txn::Create { path, data, acl, ephemeral_owner, parent_cversion } => {
                 let node = Node {
                     data: *data,
                     czxid: zxid,
                     mzxid: zxid,
                     pzxid: zxid,
                     owner: *ephemeral_owner,
-                    acl: self.credentials(session).default_acl,
+                    acl: *acl,
                     ..Node::default()
                 };
                 self.create_node(path, node, *parent_cversion, changes)
             }
             Txn::Delete { path } => self.delete_node(path, zxid, changes),
             Txn::SetData { path, data, version } => {
-                if let Some(change) = AccessChange::decode(path, *data) {
-                    return self.change_access(session, change);
-                }
                 let nodes = Arc::make_mut(&mut self.nodes);
                 let node = nodes.get_mut(path).ok_or(Code::NoNode)?;
                 (node.data, node.version, node.mzxid) = (*data, *version, zxid);
@@ -281,6 +284,12 @@ impl DataTree {
                 let stat = node.stat();
                 changes.push(Change { path: path.clone(), kind: ChangeKind::DataChanged });
                 Ok(Answer::Stat(stat))
+            }
+            Txn::SetAcl { path, acl } => {
+                let node = Arc::make_mut(&mut self.nodes).get_mut(path).ok_or(Code::NoNode)?;
+                node.acl = *acl;
+                self.digest ^= node.rehash(path);
+                Ok(Answer::Stat(node.stat()))
             }
             Txn::Check { .. } | Txn::CreateSession { .. } | Txn::Reconfig { .. } => {
                 Ok(Answer::Done)
@@ -312,7 +321,11 @@ impl DataTree {
             | Txn::Reconfig { .. } => {
                 unreachable!("`Prep` nests neither a multi nor a session's end in a multi")
             }
-            Txn::Create { .. } | Txn::Delete { .. } | Txn::SetData { .. } | Txn::Check { .. } => {
+            Txn::Create { .. }
+            | Txn::Delete { .. }
+            | Txn::SetData { .. }
+            | Txn::SetAcl { .. }
+            | Txn::Check { .. } => {
                 let done = Ok(Answer::Done);
                 if refused { done } else { self.apply_part(zxid, session, part, changes) }
             }
@@ -411,7 +424,13 @@ mod tests {
 
     fn create(path: &str, owner: Option<SessionId>, parent_cversion: u32) -> Txn {
         let data = Data { word: 7, bytes: 8 };
-        Txn::Create { path: path.into(), data, ephemeral_owner: owner, parent_cversion }
+        Txn::Create {
+            path: path.into(),
+            data,
+            acl: Acl::OPEN,
+            ephemeral_owner: owner,
+            parent_cversion,
+        }
     }
 
     fn change(path: &str, kind: ChangeKind) -> Change {

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use hadr_core::engine::time::SimDuration;
 
 use super::reconfig::Reconfig;
+use crate::acl::{Acl, ENTRY_BYTES};
 use crate::protocol::zab::Voters;
 pub use crate::protocol::zab::Zxid;
 
@@ -156,6 +157,8 @@ pub enum Op {
         /// Expected data version.
         version: Version,
     },
+    /// Replace a node's ACL.
+    SetAcl { path: Path, acl: Acl },
     /// Fail unless the version is as expected; only inside `Multi`.
     Check {
         path: Path,
@@ -253,6 +256,7 @@ pub enum Txn {
         /// Final name.
         path: Path,
         data: Data,
+        acl: Acl,
         /// The owning session, if the node is ephemeral.
         ephemeral_owner: Option<SessionId>,
         /// The parent's count of creations, this one included.
@@ -267,6 +271,10 @@ pub enum Txn {
         data: Data,
         /// The version that results.
         version: u32,
+    },
+    SetAcl {
+        path: Path,
+        acl: Acl,
     },
     /// Changes nothing; keeps its place among the answers of a `Multi`.
     Check {
@@ -314,6 +322,7 @@ impl Txn {
             Txn::Create { path, data, .. } => text(path) + 4 + data.bytes + 33,
             Txn::Delete { path } => text(path),
             Txn::SetData { path, data, .. } => text(path) + 8 + data.bytes,
+            Txn::SetAcl { path, .. } => text(path) + 8 + 2 * ENTRY_BYTES,
             Txn::Check { path } => text(path) + 4,
             Txn::Multi(parts) => parts.iter().map(|part| 12 + part.body_bytes()).sum::<u32>() + 4,
             Txn::Reconfig { voters } => 50 + 60 * voters.0.count_ones(),
@@ -326,8 +335,8 @@ impl Txn {
 
     fn fold(&self, hash: &mut Fnv) {
         match self {
-            Txn::Create { path, data, ephemeral_owner, parent_cversion } => {
-                hash.word(1).text(path).data(*data);
+            Txn::Create { path, data, acl, ephemeral_owner, parent_cversion } => {
+                hash.word(1 ^ acl.digest()).text(path).data(*data);
                 hash.word(ephemeral_owner.map_or(0, |owner| owner.0));
                 hash.word(u64::from(*parent_cversion));
             }
@@ -358,6 +367,9 @@ impl Txn {
             }
             Txn::Reconfig { voters } => {
                 hash.word(9).word(voters.0);
+            }
+            Txn::SetAcl { path, acl } => {
+                hash.word(10).text(path).word(acl.digest());
             }
         }
     }
@@ -435,6 +447,8 @@ pub enum Code {
     ReconfigInProgress,
     /// -123: `reconfigEnabled` is off.
     ReconfigDisabled,
+    /// -102: the ACL denies the operation.
+    NoAuth,
 }
 
 /// The response to a successful request.
@@ -444,7 +458,7 @@ pub enum Answer {
     Done,
     /// The final name of a created node.
     Created(Path),
-    /// `SetData`, `Exists`.
+    /// `SetData`, `SetAcl`, `Exists`.
     Stat(Stat),
     /// `GetData`.
     Data(Data, Stat),

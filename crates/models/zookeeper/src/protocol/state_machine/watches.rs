@@ -131,6 +131,7 @@ fn add_watch(table: &mut Table, path: &Path, watcher: WatcherId) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::acl::Acl;
     use crate::protocol::state_machine::types::{Cxid, Data, SessionId, SessionTxn, Txn, Zxid};
     use crate::protocol::zab::Epoch;
 
@@ -144,7 +145,13 @@ mod tests {
 
     fn create(path: &str) -> Txn {
         let data = Data::default();
-        Txn::Create { path: path.into(), data, ephemeral_owner: None, parent_cversion: 1 }
+        Txn::Create {
+            path: path.into(),
+            data,
+            acl: Acl::OPEN,
+            ephemeral_owner: None,
+            parent_cversion: 1,
+        }
     }
 
     fn watch(watches: &mut Watches, watcher: WatcherId, read: &Read, db: &DataTree) {
