@@ -114,7 +114,7 @@ const SELECTORS: &[SelectorSpec] = &[
 
 pub const SYSTEM: System = System {
     name: "yarn",
-    model_version: 5,
+    model_version: 6,
     roles: &[ROLES],
     interfaces: &[&[
         api::ApplicationClientProtocol::SPEC,

@@ -72,14 +72,6 @@ pub(crate) struct HdfsStore {
     records: Records,
 }
 
-/// Keeps small words, such as epochs, away from the hashes that HDFS reserves: zero and the
-/// largest few.
-const CONTENT_MASK: u64 = 0x9e37_79b9_7f4a_7c15;
-
-const fn content(word: u64) -> ContentHash {
-    ContentHash(word ^ CONTENT_MASK)
-}
-
 impl HdfsStore {
     pub(crate) fn new(
         (client, has_datanodes): (DfsClient, bool),
@@ -187,7 +179,7 @@ impl HdfsStore {
                 }
                 (Some(Step::Reopen { key, word }), response) => {
                     let current = if let Some(ClientResponse::FileInfo(Some(file))) = response {
-                        file.hash().unwrap_or_default().0 ^ CONTENT_MASK
+                        file.hash().unwrap_or_default().0
                     } else {
                         word
                     };
@@ -223,15 +215,15 @@ impl HdfsStore {
         let path = |name| FilePath { directory, name };
         let request = match step {
             Step::Write { name, word } if self.has_datanodes => {
-                self.client.write(self.serial, (path(name), content(word)), ctx);
+                self.client.write(self.serial, (path(name), ContentHash(word)), ctx);
                 return Awaited::Stream(self.serial);
             }
             Step::Read { key, word, .. } if self.has_datanodes => {
-                self.client.read((self.serial, false), (path(key << 2), content(word)), ctx);
+                self.client.read((self.serial, false), (path(key << 2), ContentHash(word)), ctx);
                 return Awaited::Stream(self.serial);
             }
             Step::Write { name, word } => {
-                ClientRequest::Create { path: path(name), content: content(word) }
+                ClientRequest::Create { path: path(name), content: ContentHash(word) }
             }
             Step::Read { key, .. } | Step::Reopen { key, .. } => {
                 ClientRequest::GetFileInfo { path: path(key << 2) }
@@ -254,7 +246,7 @@ impl HdfsStore {
         let is_complete =
             |name: u64| mutation!("yarn/ignore-interrupted-update", name & 3 != TMP, name & 3 == 0);
         for (name, status) in entries.iter().filter(|(name, _)| is_complete(*name)) {
-            self.records.0.insert(name >> 2, status.hash().unwrap_or_default().0 ^ CONTENT_MASK);
+            self.records.0.insert(name >> 2, status.hash().unwrap_or_default().0);
             if name & 3 == NEW {
                 self.replace(name >> 2);
             }
