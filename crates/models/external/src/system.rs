@@ -95,7 +95,7 @@ const SELECTORS: &[SelectorSpec] = &[
 
 pub const SYSTEM: System = System {
     name: EXTERNAL_ROLE,
-    model_version: 2,
+    model_version: 3,
     roles: &[ROLES],
     interfaces: &[&[
         InterfaceSpec {

@@ -40,6 +40,7 @@ pub fn request(wire: &ZkRequest) -> Request {
         }
         ZkRequest::CloseSession => Request::Write(Op::CloseSession),
         ZkRequest::Create { .. }
+        | ZkRequest::CreateContainer { .. }
         | ZkRequest::Delete { .. }
         | ZkRequest::SetData { .. }
         | ZkRequest::SetAcl { .. }
@@ -55,6 +56,9 @@ fn op(wire: &ZkRequest) -> Op {
     match wire {
         ZkRequest::Create { path, data, mode } => {
             Op::Create { path: to_path(path), data: payload(*data), mode: create_mode(*mode) }
+        }
+        ZkRequest::CreateContainer { path, data } => {
+            Op::Create { path: to_path(path), data: payload(*data), mode: CreateMode::CONTAINER }
         }
         ZkRequest::Delete { path, version } => {
             Op::Delete { path: to_path(path), version: expected(*version) }
@@ -88,7 +92,7 @@ const fn payload(data: ZnodeData) -> Data {
 }
 
 const fn create_mode(mode: ZnodeMode) -> CreateMode {
-    CreateMode { ephemeral: mode.ephemeral, sequential: mode.sequential }
+    CreateMode { ephemeral: mode.ephemeral, sequential: mode.sequential, container: false }
 }
 
 const fn expected(version: Option<u32>) -> Version {
@@ -121,6 +125,7 @@ fn stat(stat: Stat) -> ZnodeStat {
         cversion: stat.cversion,
         ephemeral_owner: stat.ephemeral_owner.map_or(0, |owner| owner.0),
         num_children: stat.num_children,
+        is_container: stat.is_container,
     }
 }
 

@@ -12,7 +12,6 @@ use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use super::Pending;
 use super::containers::Containers;
 use super::watches::Watches;
-use crate::payloads::Payloads;
 
 /// What a program opts into with `zk-connect`.
 #[derive(Clone, Copy)]
@@ -154,7 +153,6 @@ impl Client {
     pub(super) fn poll(
         &mut self,
         containers: &mut Containers,
-        payloads: &Payloads,
         ctx: &mut Ctx<'_>,
     ) -> Option<(ZkEvent, u64)> {
         if self.library.is_connected() {
@@ -167,7 +165,7 @@ impl Client {
             if let ZkEvent::Reply { id, result } = &event
                 && let Some(path) = self.checks.remove(id)
             {
-                if let Some(deletion) = containers.on_checked(&path, result, payloads) {
+                if let Some(deletion) = containers.on_checked(&path, result) {
                     self.checks.insert(self.library.request(deletion, ctx), path);
                 }
             } else {

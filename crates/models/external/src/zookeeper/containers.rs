@@ -1,6 +1,6 @@
 //! Deletes container nodes that have lost their last child, as upstream's `ContainerManager` does.
 //!
-//! The server model has no containers, so each process checks the ancestors of the nodes that it
+//! The server model deletes none, so each process checks the ancestors of the nodes that it
 //! has created, through its own session. A check that falls due without a connection happens as
 //! soon as there is one, before the program learns of it. The program therefore sees what the
 //! server would have done meanwhile.
@@ -10,8 +10,6 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::SimDuration;
 use hadr_zookeeper::api::{ZkAnswer, ZkError, ZkRequest, ZkResult, ZnodePath};
-
-use crate::payloads::Payloads;
 
 pub(super) const CHECK: u32 = 0xff;
 /// `znode.container.checkIntervalMs`.
@@ -61,14 +59,9 @@ impl Containers {
     }
 
     /// Handles the reply to a check or a deletion. Returns the deletion that a check calls for.
-    pub(super) fn on_checked(
-        &mut self,
-        path: &ZnodePath,
-        result: &ZkResult,
-        payloads: &Payloads,
-    ) -> Option<ZkRequest> {
+    pub(super) fn on_checked(&mut self, path: &ZnodePath, result: &ZkResult) -> Option<ZkRequest> {
         match result {
-            Ok(ZkAnswer::Data(data, stat)) if payloads.is_container(*data) => {
+            Ok(ZkAnswer::Data(_, stat)) if stat.is_container => {
                 // Upstream keeps a container that has never had a child.
                 let is_emptied = stat.num_children == 0 && 0 < stat.cversion;
                 is_emptied.then(|| ZkRequest::Delete { path: path.clone(), version: None })

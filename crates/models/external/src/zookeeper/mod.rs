@@ -232,7 +232,7 @@ impl Sessions {
         loop {
             let (number, (event, zxid)) =
                 self.clients.iter_mut().find_map(|(number, client)| {
-                    Some((*number, client.poll(&mut self.containers, &self.shared.payloads, ctx)?))
+                    Some((*number, client.poll(&mut self.containers, ctx)?))
                 })?;
             let mut input = match event {
                 ZkEvent::SyncConnected => self.on_state(number, State::Connected, ctx),

@@ -6,7 +6,7 @@ use hadr_zookeeper::api::{ZkRequest, ZnodeMode};
 use serde::Deserialize;
 
 use super::watches::WatcherType;
-use crate::payloads::{Payloads, toggle_container};
+use crate::payloads::Payloads;
 
 /// Curator reads this node whenever it connects.
 const CONFIG_PATH: &str = "/zookeeper/config";
@@ -107,10 +107,13 @@ impl Request {
             {
                 return Err("a container cannot be ephemeral or sequential".to_string());
             }
-            Request::Create { path, data, ephemeral, sequential, container, .. } => {
+            Request::Create { path, data, container: true, .. } => {
+                let data = payloads.store(data.as_deref())?;
+                ZkRequest::CreateContainer { path: valid_path(path)?, data }
+            }
+            Request::Create { path, data, ephemeral, sequential, .. } => {
                 let mode = ZnodeMode { ephemeral: *ephemeral, sequential: *sequential };
                 let data = payloads.store(data.as_deref())?;
-                let data = if *container { toggle_container(data) } else { data };
                 ZkRequest::Create { path: valid_path(path)?, data, mode }
             }
             Request::Delete { path, version } => {

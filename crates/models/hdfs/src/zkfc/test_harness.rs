@@ -137,6 +137,7 @@ impl Ensemble {
             }
             ZkRequest::Check { .. }
             | ZkRequest::SetAcl { .. }
+            | ZkRequest::CreateContainer { .. }
             | ZkRequest::Multi(_)
             | ZkRequest::GetChildren { .. }
             | ZkRequest::Sync

@@ -55,6 +55,8 @@ pub struct ZnodeStat {
     /// The owning session, or 0 for a persistent node.
     pub ephemeral_owner: u64,
     pub num_children: u32,
+    /// Whether [`ZkRequest::CreateContainer`] created it.
+    pub is_container: bool,
 }
 
 /// A client request. A `version` of `None` matches any, like upstream's -1.
@@ -65,6 +67,11 @@ pub enum ZkRequest {
         path: ZnodePath,
         data: ZnodeData,
         mode: ZnodeMode,
+    },
+    /// Creates a container node. Unlike upstream, the server never deletes an empty one.
+    CreateContainer {
+        path: ZnodePath,
+        data: ZnodeData,
     },
     Delete {
         path: ZnodePath,
@@ -288,7 +295,7 @@ impl ZkRequest {
     /// Upstream's name of the operation.
     pub const fn name(&self) -> &'static str {
         match self {
-            ZkRequest::Create { .. } => "create",
+            ZkRequest::Create { .. } | ZkRequest::CreateContainer { .. } => "create",
             ZkRequest::Delete { .. } => "delete",
             ZkRequest::SetData { .. } => "setData",
             ZkRequest::SetAcl { .. } => "setACL",
@@ -306,7 +313,9 @@ impl ZkRequest {
 
     fn bytes(&self) -> u32 {
         match self {
-            ZkRequest::Create { path, data, .. } => text(path) + 4 + data.bytes + 35,
+            ZkRequest::Create { path, data, .. } | ZkRequest::CreateContainer { path, data } => {
+                text(path) + 4 + data.bytes + 35
+            }
             ZkRequest::Delete { path, .. } | ZkRequest::Check { path, .. } => text(path) + 4,
             ZkRequest::SetData { path, data, .. } => text(path) + 8 + data.bytes,
             ZkRequest::SetAcl { path, .. } => text(path) + 8 + 2 * ENTRY_BYTES,

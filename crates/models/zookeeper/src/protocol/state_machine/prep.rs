@@ -232,7 +232,14 @@ impl TxnBuilder<'_> {
         let acl = self.credentials.default_acl;
         let new = NodeView { version: 0, creations: 0, owner, children: 0, acl };
         self.stage(path.clone(), Some(new));
-        Ok(Txn::Create { path, data, acl, ephemeral_owner: owner, parent_cversion: creations })
+        Ok(Txn::Create {
+            path,
+            data,
+            acl,
+            is_container: mode.container,
+            ephemeral_owner: owner,
+            parent_cversion: creations,
+        })
     }
 
     fn delete(&mut self, path: &Path, version: Version) -> Result<Txn, Code> {

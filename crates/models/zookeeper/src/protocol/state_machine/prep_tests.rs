@@ -172,7 +172,8 @@ fn sequential_names_are_not_reused() {
     harness.submit(ANN, create("/q", CreateMode::PERSISTENT));
     let mut names = Vec::new();
     for _ in 0..3 {
-        let txn = harness.submit(ANN, create("/q/n-", CreateMode::EPHEMERAL_SEQUENTIAL));
+        let txn = harness
+            .submit(ANN, create("/q/n-", CreateMode { sequential: true, ..CreateMode::EPHEMERAL }));
         let Txn::Create { path, .. } = txn else { panic!("{txn:?}") };
         harness.submit(ANN, delete(path.as_str()));
         names.push(path.name().to_string());
@@ -305,7 +306,7 @@ fn any_step() -> impl Strategy<Value = Step> {
     let op = prop_oneof![
         1 => Just(Op::CloseSession),
         6 => (path.clone(), any::<bool>()).prop_map(|(path, ephemeral)| {
-            create(path, CreateMode { ephemeral, sequential: false })
+            create(path, CreateMode { ephemeral, ..CreateMode::PERSISTENT })
         }),
         3 => path.prop_map(delete),
     ];
@@ -395,4 +396,15 @@ fn acls_apply_to_outstanding_changes_and_reads() {
     harness.submit_as(ANN, as_ann, Op::SetAcl { path: "/a".into(), acl: acl(Perms::CREATE) });
     assert!(!is_denied(harness.submit(BOB, child)));
     assert!(is_denied(harness.submit(BOB, delete("/a/c"))));
+}
+
+#[test]
+fn container_stays_one_after_its_data_changes() {
+    let mut harness = Harness::with_sessions();
+    harness.submit(ANN, create("/locks", CreateMode::CONTAINER));
+    harness.submit(ANN, create("/locks/a", CreateMode::PERSISTENT));
+    harness.submit(ANN, set("/locks", Version::Any));
+    harness.commit_all();
+    let is_container = |path: &str| harness.db.stat(&path.into()).map(|stat| stat.is_container);
+    assert_eq!(["/locks", "/locks/a"].map(is_container), [Some(true), Some(false)]);
 }

@@ -26,6 +26,7 @@ struct Node {
     creations: u32,
     owner: Option<SessionId>,
     acl: Acl,
+    is_container: bool,
     children: OrdSet<Arc<str>>,
     /// Its part of the tree's digest.
     digest: u64,
@@ -113,6 +114,7 @@ impl Node {
             cversion: (self.creations * 2).saturating_sub(num_children),
             ephemeral_owner: self.owner,
             num_children,
+            is_container: self.is_container,
         }
     }
 }
@@ -263,7 +265,7 @@ impl DataTree {
         changes: &mut Vec<Change>,
     ) -> Result<Answer, Code> {
         match txn {
-            Txn::Create { path, data, acl, ephemeral_owner, parent_cversion } => {
+            Txn::Create { path, data, acl, is_container, ephemeral_owner, parent_cversion } => {
                 let node = Node {
                     data: *data,
                     czxid: zxid,
@@ -271,6 +273,7 @@ impl DataTree {
                     pzxid: zxid,
                     owner: *ephemeral_owner,
                     acl: *acl,
+                    is_container: *is_container,
                     ..Node::default()
                 };
                 self.create_node(path, node, *parent_cversion, changes)
@@ -428,6 +431,7 @@ mod tests {
             path: path.into(),
             data,
             acl: Acl::OPEN,
+            is_container: false,
             ephemeral_owner: owner,
             parent_cversion,
         }

@@ -1,7 +1,7 @@
 //! ZooKeeper identifiers, requests, transactions, responses and error codes.
 //!
 //! Follows ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*` and `data/Stat`.
-//! TTL and container nodes, persistent watches and node timestamps are not modelled.
+//! TTL nodes, the deletion of containers, persistent watches and node timestamps are not modelled.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -126,13 +126,15 @@ pub struct CreateMode {
     pub ephemeral: bool,
     /// Its name is suffixed with the parent's count of creations.
     pub sequential: bool,
+    /// May be deleted once it has lost its last child.
+    pub container: bool,
 }
 
 impl CreateMode {
-    pub const PERSISTENT: CreateMode = CreateMode { ephemeral: false, sequential: false };
-    pub const EPHEMERAL: CreateMode = CreateMode { ephemeral: true, sequential: false };
-    pub const PERSISTENT_SEQUENTIAL: CreateMode = CreateMode { ephemeral: false, sequential: true };
-    pub const EPHEMERAL_SEQUENTIAL: CreateMode = CreateMode { ephemeral: true, sequential: true };
+    pub const PERSISTENT: CreateMode =
+        CreateMode { ephemeral: false, sequential: false, container: false };
+    pub const EPHEMERAL: CreateMode = CreateMode { ephemeral: true, ..CreateMode::PERSISTENT };
+    pub const CONTAINER: CreateMode = CreateMode { container: true, ..CreateMode::PERSISTENT };
 }
 
 /// A request that must become a transaction.
@@ -257,6 +259,7 @@ pub enum Txn {
         path: Path,
         data: Data,
         acl: Acl,
+        is_container: bool,
         /// The owning session, if the node is ephemeral.
         ephemeral_owner: Option<SessionId>,
         /// The parent's count of creations, this one included.
@@ -335,8 +338,9 @@ impl Txn {
 
     fn fold(&self, hash: &mut Fnv) {
         match self {
-            Txn::Create { path, data, acl, ephemeral_owner, parent_cversion } => {
-                hash.word(1 ^ acl.digest()).text(path).data(*data);
+            Txn::Create { path, data, acl, is_container, ephemeral_owner, parent_cversion } => {
+                let op_code = if *is_container { 11 } else { 1 };
+                hash.word(op_code ^ acl.digest()).text(path).data(*data);
                 hash.word(ephemeral_owner.map_or(0, |owner| owner.0));
                 hash.word(u64::from(*parent_cversion));
             }
@@ -418,6 +422,7 @@ pub struct Stat {
     /// The owning session, if the node is ephemeral.
     pub ephemeral_owner: Option<SessionId>,
     pub num_children: u32,
+    pub is_container: bool,
 }
 
 /// Why a request is refused (`KeeperException.Code`).

@@ -149,6 +149,7 @@ mod tests {
             path: path.into(),
             data,
             acl: Acl::OPEN,
+            is_container: false,
             ephemeral_owner: None,
             parent_cversion: 1,
         }
