@@ -20,7 +20,6 @@ use hadr_zookeeper::api::CLIENT_PORT;
 
 use super::api::namenode_protocol::{HA_PORT, HTTP_PORT};
 use super::fencing::FencerSettings;
-use super::fencing::effects::ScriptEffects;
 use super::fencing::methods::{Method, SSH_PORT};
 use super::fixes;
 use super::haadmin::{HaAdmin, HaAdminCommand, HaAdminConsole, HaAdminSettings};
@@ -243,18 +242,15 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
         rules: rules(build, &config),
     };
     let mut settings = Settings::from_config(&config, &placement)?;
-    let mut effects = ScriptEffects::from_config(&config);
-    add_per_target_methods(&mut settings.fencer, &mut effects, build, placed)?;
+    add_per_target_methods(&mut settings.fencer, build, placed)?;
     let has_kdc = build.population.of_role("kdc").next().is_some();
     let credentials = crate::zkfc::access::credentials(&config, has_kdc)?;
-    let zkfc = Zkfc::new(Arc::new(settings)).with_credentials(credentials);
-    Ok(Box::new(zkfc.with_script_effects(effects)))
+    Ok(Box::new(Zkfc::new(Arc::new(settings)).with_credentials(credentials)))
 }
 
 /// Adds the per-NameNode fencing methods set in the fencer's configuration.
 fn add_per_target_methods(
     fencer: &mut Arc<FencerSettings>,
-    effects: &mut ScriptEffects,
     build: &Build<'_>,
     placed: &Placed,
 ) -> Result<(), String> {
@@ -266,7 +262,6 @@ fn add_per_target_methods(
             let config = placed.config.clone().scoped(Some(group), Some(&target.name));
             let methods = FencerSettings::from_config(&config, &Rules::CORRECT)?.methods;
             Arc::make_mut(fencer).of_victims.push((target.process, methods));
-            effects.add_victim(target.process, &config);
         }
     }
     Ok(())
@@ -292,9 +287,8 @@ fn haadmin(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let nodes = targets(build, group)?;
     let config = placed.config.clone().scoped(group, None);
     let mut settings = HaAdminSettings::from_config(&config, &nodes, rules(build, &config))?;
-    let mut effects = ScriptEffects::from_config(&config);
-    add_per_target_methods(&mut settings.fencer, &mut effects, build, placed)?;
-    Ok(Box::new(HaAdmin::new(Arc::new(settings)).with_script_effects(effects)))
+    add_per_target_methods(&mut settings.fencer, build, placed)?;
+    Ok(Box::new(HaAdmin::new(Arc::new(settings))))
 }
 
 struct CommandLine<'a> {

@@ -19,7 +19,6 @@ use hadr_elector::{Fenced, Rules};
 
 use super::api::ha_service::{HaRequest, HaResponse, HaService, RequestSource, ServiceState};
 use super::api::zkfc_protocol::{ZkfcProtocol, ZkfcRequest};
-use super::fencing::effects::ScriptEffects;
 use super::fencing::{Fencer, FencerSettings, Manual, key};
 use super::keys;
 use super::zkfc::node_info::HaTarget;
@@ -190,11 +189,6 @@ impl HaAdmin {
             waiting: VecDeque::new(),
             current: None,
         }
-    }
-
-    pub(crate) fn with_script_effects(mut self, effects: ScriptEffects) -> HaAdmin {
-        self.fencer.set_script_effects(effects);
-        self
     }
 
     fn launch_next(&mut self, ctx: &mut Ctx<'_>) {

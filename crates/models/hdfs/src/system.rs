@@ -70,7 +70,7 @@ pub const SYSTEM: System = System {
         &[crate::distcp::TARGET_MODIFIED],
         &streaming::events::EVENTS,
         &router::roles::EVENTS,
-        &[namenode::dfsadmin::SAFE_MODE_FORCED, fencing::effects::POWERED_OFF],
+        &[namenode::dfsadmin::SAFE_MODE_FORCED, fencing::POWERED_OFF],
     ],
     milestones: zkfc::MILESTONES,
     waits: namenode::resources::WAITS,

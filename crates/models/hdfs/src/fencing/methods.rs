@@ -4,8 +4,6 @@
 
 use hadr_core::engine::time::SimDuration;
 
-use super::effects::ScriptEffect;
-
 /// The default sshd port.
 pub const SSH_PORT: u16 = 22;
 
@@ -30,6 +28,16 @@ pub struct Shell {
     pub ends: ShellEnd,
     /// How long it takes from launch to end.
     pub after: SimDuration,
+    pub effect: Option<ScriptEffect>,
+}
+
+/// What a fencing script does to its target, besides exiting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ScriptEffect {
+    /// Kills the NameNode over SSH, so the script fails if the host is unreachable.
+    Kill,
+    /// Uses the host's management controller, which a partition of the host does not affect.
+    PowerOff,
 }
 
 /// How a shell command ends.
@@ -180,7 +188,6 @@ pub struct Shells {
 struct Row {
     command: String,
     outcome: Shell,
-    effect: Option<ScriptEffect>,
 }
 
 impl Shells {
@@ -202,16 +209,12 @@ impl Shells {
         exact.or_else(|| self.rows.iter().find(|row| row.command == script_name(command)))
     }
 
-    pub(super) fn effect(&self, command: &str) -> Option<ScriptEffect> {
-        self.row(command)?.effect
-    }
-
     fn outcome(&self, command: &str) -> Shell {
         if let Some(row) = self.row(command) {
             return row.outcome;
         }
         let ends = if always_fails(command) { ShellEnd::Fails } else { ShellEnd::Succeeds };
-        Shell { ends, after: self.default_duration }
+        Shell { ends, after: self.default_duration, effect: None }
     }
 }
 
@@ -231,7 +234,7 @@ fn parse_row(line: &str, default_duration: SimDuration) -> Result<Row, String> {
         "power-off" => (ShellEnd::Succeeds, Some(ScriptEffect::PowerOff)),
         end => (ShellEnd::read(end).ok_or_else(syntax_error)?, None),
     };
-    Ok(Row { command: command.trim().to_string(), outcome: Shell { ends, after }, effect })
+    Ok(Row { command: command.trim().to_string(), outcome: Shell { ends, after, effect } })
 }
 
 /// The program of a fencing command, or the name of a fencer class, without its arguments.
@@ -250,7 +253,7 @@ mod tests {
     }
 
     fn shell(ends: ShellEnd) -> Method {
-        Method::Shell { outcome: Shell { ends, after: BASH } }
+        Method::Shell { outcome: Shell { ends, after: BASH, effect: None } }
     }
 
     #[test]
@@ -309,7 +312,7 @@ mod tests {
         let shells = Shells::parse(rows, BASH).expect("two rows");
         let outcome = |command| shells.outcome(command);
         assert_eq!(outcome("/sbin/stonith nn1").ends, ShellEnd::Hangs);
-        let slow = Shell { ends: ShellEnd::Fails, after: SimDuration::from_secs(3) };
+        let slow = Shell { ends: ShellEnd::Fails, after: SimDuration::from_secs(3), effect: None };
         assert_eq!(outcome("/opt/fence.sh"), slow);
         assert_eq!(outcome("/bin/false").ends, ShellEnd::Fails);
         assert_eq!(outcome("/opt/other.sh").ends, ShellEnd::Succeeds);

@@ -4,7 +4,6 @@
 //! Upstream: Hadoop `FailoverController.tryGracefulFence`, `NodeFencer`, `SshFenceByTcpPort`,
 //! `ShellCommandFencer`.
 
-pub(crate) mod effects;
 pub mod methods;
 pub mod script;
 
@@ -16,6 +15,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
+use hadr_core::model::EventSpec;
 use hadr_core::protocol::Outbox;
 use hadr_core::rpc::hadoop_ipc::{
     CallId, CallOutcome, CallPolicy, Completion, ConnectionKey, IpcClient, ServerAddress,
@@ -25,8 +25,7 @@ use hadr_elector::fencing::{
     AfterCommand, Effect, Fenced, Fencing, FencingOptions, Input, Side, after_fuser, after_nc,
 };
 
-use self::effects::{POWERED_OFF, ScriptEffect, ScriptEffects};
-use self::methods::{Method, Methods, SSH_PORT, Shell, ShellEnd, Shells};
+use self::methods::{Method, Methods, SSH_PORT, ScriptEffect, Shell, ShellEnd, Shells};
 use super::api::ha_service::{HaRequest, HaService, RequestSource};
 use super::keys;
 use super::sshd::{Ssh, SshCommand, SshMessage};
@@ -34,6 +33,12 @@ use super::zkfc::node_info::HaTarget;
 
 /// The number of consecutive `Tag::kind` values that a fencer reserves.
 pub const TAG_KINDS: u32 = 2;
+
+pub(crate) const POWERED_OFF: EventSpec = EventSpec {
+    name: "fencing/powered-off",
+    phrase: "powered off the host of {0p}",
+    headline: true,
+};
 
 const SHELL: u32 = 0;
 const SSH_CONNECT: u32 = 1;
@@ -96,7 +101,6 @@ pub fn graceful_fence_timeout(config: &Config) -> SimDuration {
 #[derive(Clone)]
 pub struct Fencer {
     settings: Arc<FencerSettings>,
-    effects: ScriptEffects,
     tag_base: u32,
     request_source: RequestSource,
     run: Option<Run>,
@@ -171,19 +175,7 @@ impl Fencer {
         request_source: RequestSource,
         tag_base: u32,
     ) -> Fencer {
-        Fencer {
-            settings,
-            effects: ScriptEffects::NONE,
-            tag_base,
-            request_source,
-            run: None,
-            ended: None,
-            succeeded_on: None,
-        }
-    }
-
-    pub(crate) fn set_script_effects(&mut self, effects: ScriptEffects) {
-        self.effects = effects;
+        Fencer { settings, tag_base, request_source, run: None, ended: None, succeeded_on: None }
     }
 
     /// Begins to fence `source`.
@@ -394,9 +386,8 @@ impl Fencer {
         };
         match self.settings.methods_for(&run.source).list()[method] {
             Method::Powershell => return Some(Input::Tried(false)),
-            Method::Shell { outcome: Shell { ends, after } } => {
+            Method::Shell { outcome: Shell { ends, after, effect } } => {
                 let overridden = script::outcome_override(ctx);
-                let effect = self.effects.of(run.source.namenode.process, method);
                 let (script, delay) = match (overridden.unwrap_or((ends, None)), effect) {
                     (_, Some(effect)) if overridden.is_none() => {
                         (Script::Acts(effect, node), Some(after))

@@ -48,7 +48,6 @@ use self::tags::Thread;
 use super::api::ha_service::{HaRequest, HaService, RequestSource};
 use super::api::zkfc_protocol::ZkfcProtocol;
 use super::fencing::Fencer;
-use super::fencing::effects::ScriptEffects;
 
 /// A failover controller.
 #[derive(Clone)]
@@ -57,7 +56,6 @@ pub struct Zkfc {
     /// `None` until started.
     state: Option<Box<ZkfcState>>,
     credentials: Option<Credentials>,
-    script_effects: ScriptEffects,
 }
 
 /// The state of one ZKFC incarnation.
@@ -128,11 +126,7 @@ enum MonitorJob {
 
 impl Zkfc {
     pub const fn new(settings: Arc<Settings>) -> Zkfc {
-        Zkfc { settings, state: None, credentials: None, script_effects: ScriptEffects::NONE }
-    }
-
-    pub(crate) fn with_script_effects(self, script_effects: ScriptEffects) -> Zkfc {
-        Zkfc { script_effects, ..self }
+        Zkfc { settings, state: None, credentials: None }
     }
 
     pub(crate) fn with_credentials(self, credentials: Option<Credentials>) -> Zkfc {
@@ -144,7 +138,6 @@ impl Process for Zkfc {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if input == Input::Started {
             let state = self.state.insert(Box::new(ZkfcState::new(&self.settings, ctx)));
-            state.fencer.set_script_effects(self.script_effects.clone());
             if let Some(credentials) = self.credentials {
                 state.zookeeper.set_credentials(credentials);
             }
