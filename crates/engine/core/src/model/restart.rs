@@ -8,7 +8,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port};
 
 /// The setting for the position and duration of `restart-clients` in the list of steps at `key`.
-/// The released `Action` has no variant for this step.
+// TEMP: encode `Action::RestartClients` in the list like any other step, and delete this.
 pub fn step_key(key: &str) -> String {
     format!("{key}.restart-clients")
 }

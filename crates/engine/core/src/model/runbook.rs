@@ -29,27 +29,40 @@ pub enum Action {
     Verify,
     /// Routes applications to the destination.
     Redirect,
+    /// Restarts the applications that do not follow a changed name.
+    RestartClients,
 }
 
-const ACTIONS: [(Action, &str); 7] = [
-    (Action::Prepare, "prepare"),
-    (Action::Fence, "fence"),
-    (Action::StopWriters, "stop-writers"),
-    (Action::Promote, "promote"),
-    (Action::CatchUp, "catch-up"),
-    (Action::Verify, "verify"),
-    (Action::Redirect, "redirect"),
-];
-
 impl Action {
+    /// In the order of their declaration, which is how the history numbers them.
+    pub const ALL: [Action; 8] = [
+        Action::Prepare,
+        Action::Fence,
+        Action::StopWriters,
+        Action::Promote,
+        Action::CatchUp,
+        Action::Verify,
+        Action::Redirect,
+        Action::RestartClients,
+    ];
+
     /// Looks up an action by its name in a scenario.
     pub fn named(name: &str) -> Option<Action> {
-        ACTIONS.iter().find(|(_, known)| *known == name).map(|(action, _)| *action)
+        Action::ALL.into_iter().find(|action| action.name() == name)
     }
 
     /// The action's name in a scenario.
-    pub fn name(self) -> &'static str {
-        ACTIONS.iter().find(|(action, _)| *action == self).map_or("", |(_, name)| name)
+    pub const fn name(self) -> &'static str {
+        match self {
+            Action::Prepare => "prepare",
+            Action::Fence => "fence",
+            Action::StopWriters => "stop-writers",
+            Action::Promote => "promote",
+            Action::CatchUp => "catch-up",
+            Action::Verify => "verify",
+            Action::Redirect => "redirect",
+            Action::RestartClients => "restart-clients",
+        }
     }
 }
 
@@ -72,7 +85,11 @@ impl Step {
             Action::Fence => Some(SimDuration::from_secs(10)),
             Action::StopWriters => Some(SimDuration::from_secs(60)),
             Action::Verify => Some(SimDuration::from_secs(600)),
-            Action::Prepare | Action::Promote | Action::CatchUp | Action::Redirect => None,
+            Action::Prepare
+            | Action::Promote
+            | Action::CatchUp
+            | Action::Redirect
+            | Action::RestartClients => None,
         };
         // A destroyed site never confirms its fence.
         Step { action, duration: None, timeout, is_required: !matches!(action, Action::Fence) }

@@ -3,50 +3,11 @@
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{EventName, HistoryEvent};
+pub use hadr_core::model::runbook::Action;
 
 /// Its fields are 1 for a failback, the step's number and an index into [`Action::ALL`].
 pub(super) const STEP_BEGAN: EventName = EventName::named("sites/step");
 pub(super) const RUNBOOK_ENDED: EventName = EventName::named("sites/runbook-ended");
-
-/// What a step does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
-    Prepare,
-    Fence,
-    StopWriters,
-    Promote,
-    CatchUp,
-    Verify,
-    Redirect,
-    RestartClients,
-}
-
-impl Action {
-    pub const ALL: [Action; 8] = [
-        Action::Prepare,
-        Action::Fence,
-        Action::StopWriters,
-        Action::Promote,
-        Action::CatchUp,
-        Action::Verify,
-        Action::Redirect,
-        Action::RestartClients,
-    ];
-
-    /// The name in a `[runbook]` table.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Action::Prepare => "prepare",
-            Action::Fence => "fence",
-            Action::StopWriters => "stop-writers",
-            Action::Promote => "promote",
-            Action::CatchUp => "catch-up",
-            Action::Verify => "verify",
-            Action::Redirect => "redirect",
-            Action::RestartClients => "restart-clients",
-        }
-    }
-}
 
 /// A step of a failover or failback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

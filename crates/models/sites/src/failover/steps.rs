@@ -9,13 +9,13 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
+use hadr_core::model::runbook::{Action, Step};
 use hadr_core::mutation;
 use hadr_routing::proxy::api::StatsCommand;
 
 use super::{RUNBOOK_STEP, STEP_TIMEOUT, SiteFailover, Stage};
 use crate::action_checks::CopyPass;
 use crate::fencer::Change;
-use crate::runbook::{Action, Step};
 use crate::system::{
     FAILBACK_COMPLETED, FAILOVER_CANCELLED, FENCE_FAILED, FENCED, LEASE_REQUESTED, MOVED,
     RUNBOOK_ABORTED, RUNBOOK_ENDED, STEP_BEGAN, STEP_FAILED, SWITCHED,
