@@ -5,7 +5,6 @@ use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::random::rng::Purpose;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
-use hadr_core::true_time;
 use hadr_pipe::{Conversation, SystemCall, SystemCalls};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -145,7 +144,7 @@ impl Controller {
                 // `process/rejoins` would take a former leader to have left its group.
                 let (resource, role, term) = (self.resource, Role::Follower, Term(0));
                 ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
-                self.leadership.on_news(true_time(ctx));
+                self.leadership.on_news(ctx.true_time());
                 self.policy.record(resource, ctx);
                 if self.writer.is_some() {
                     self.pauses.tick(ctx);
@@ -178,7 +177,7 @@ impl Controller {
                 }
                 let encoded = self.calls.encode(input, ctx)?;
                 if matches!(event, ConnEvent::Message(_)) {
-                    self.leadership.on_notification(true_time(ctx));
+                    self.leadership.on_notification(ctx.true_time());
                 }
                 Some(encoded)
             }
@@ -208,7 +207,7 @@ impl Controller {
     }
 
     fn check_for_pause(&mut self, ctx: &mut Ctx<'_>) {
-        let now = true_time(ctx);
+        let now = ctx.true_time();
         if let Some(length) = self.pauses.on_input(now) {
             let session_timeout = self.zookeeper.longest_timeout().unwrap_or(ASSUMED_LEASE);
             note(PAUSED, [length.as_millis(), session_timeout.as_millis()], ctx);
@@ -328,7 +327,7 @@ impl Controller {
     fn execute_system_call(&mut self, call: SystemCall, ctx: &mut Ctx<'_>) -> Result<(), String> {
         let leads = |role: &str| ["active", "leader"].contains(&role);
         if matches!(&call, SystemCall::Claimed { role, .. } if leads(role)) {
-            self.leadership.on_claimed(true_time(ctx));
+            self.leadership.on_claimed(ctx.true_time());
         } else if matches!(&call, SystemCall::Lost { role, .. } if leads(role)) {
             self.leadership.on_lost();
         } else if call == SystemCall::Reusable {

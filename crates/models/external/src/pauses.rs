@@ -6,7 +6,6 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::true_time;
 
 pub(crate) const TICK: u32 = 0x30;
 const INTERVAL: SimDuration = SimDuration::from_millis(500);
@@ -25,7 +24,7 @@ pub(crate) struct PauseMonitor {
 impl PauseMonitor {
     /// Starts the monitor, or handles its timer.
     pub(crate) fn tick(&mut self, ctx: &mut Ctx<'_>) {
-        self.last_ran = Some(true_time(ctx));
+        self.last_ran = Some(ctx.true_time());
         ctx.arm(INTERVAL, Tag::new(TICK));
     }
 

@@ -7,7 +7,6 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::true_time;
 use serde_json::{Value, json};
 
 use crate::events::{DECIDED, WRITE_DECIDED, note};
@@ -75,7 +74,7 @@ impl Writer {
         self.writes += 1;
         // A write may arrive after a restart, and must not be taken for one of the new process.
         let number = u64::from(ctx.starts()) << 32 | self.writes;
-        self.pending.insert(number, Pending { call, decided: true_time(ctx), deadline: None });
+        self.pending.insert(number, Pending { call, decided: ctx.true_time(), deadline: None });
         let Term { since, zxid, keeps_node } = term;
         note(WRITE_DECIDED, [number, since.as_nanos(), zxid.unwrap_or(0), keeps_node.into()], ctx);
         ctx.arm(SEND_DELAY, Tag::with(SEND, number));
@@ -84,7 +83,7 @@ impl Writer {
 
     fn execute(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let pending = self.pending.get_mut(&number).expect("it has not been sent");
-        let was_held = HELD_MIN < true_time(ctx).since(pending.decided);
+        let was_held = HELD_MIN < ctx.true_time().since(pending.decided);
         let write = Write { number, token: pending.call.token, was_held };
         if pending.call.is_local {
             write.record_applied(ctx.me(), false, ctx);

@@ -5,7 +5,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::{command_at_console, mutation};
+use hadr_core::mutation;
 
 use super::action_checks::ClosedServers;
 use super::firewall::{FIREWALL_PORT, FirewallAdmin, FirewallConsole, Rule, Rules};
@@ -93,7 +93,7 @@ impl Fencer {
     pub(super) fn deliver_on_site(&mut self, servers: &[ProcessId], ctx: &mut Ctx<'_>) {
         for server in self.unconfirmed(servers) {
             let rule = *self.rules.0.get(&server).expect("each delivery has a rule");
-            if !command_at_console::<FirewallConsole>(ctx, server, (ctx.me(), rule)) {
+            if !ctx.command_at_console::<FirewallConsole>(server, (ctx.me(), rule)) {
                 continue;
             }
             self.closed.on_confirmed(server, rule);

@@ -7,7 +7,7 @@ use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::restart::{RestartEvent, RestartListener};
 use hadr_core::model::{Placed, Population};
-use hadr_core::{confirm_address, keep_addresses, mutation};
+use hadr_core::mutation;
 
 use crate::services::{HDFS, is_long_running};
 use crate::wrapper::forward_to_server;
@@ -20,7 +20,7 @@ struct HdfsApplication {
 
 impl HdfsApplication {
     fn restart(&mut self, ctx: &mut Ctx<'_>) {
-        for conn in keep_addresses(ctx) {
+        for conn in ctx.keep_addresses() {
             // The client may close other connections when it learns of one reset.
             if ctx.is_open(conn) {
                 ctx.abort(conn);
@@ -34,7 +34,7 @@ impl Process for HdfsApplication {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if let Input::Started = input {
             RestartListener::listen(ctx);
-            keep_addresses(ctx);
+            ctx.keep_addresses();
         } else if let Input::Connection(conn, event) = input {
             match self.restarts.on_connection(conn, event, ctx) {
                 RestartEvent::Restart => return self.restart(ctx),
@@ -42,7 +42,7 @@ impl Process for HdfsApplication {
                 RestartEvent::Unrelated => {}
             }
             if matches!(event, ConnEvent::Message(_)) && !mutation!("sites/always-resolve") {
-                confirm_address(conn, ctx);
+                ctx.confirm_address(conn);
             }
         }
         self.server.step(input, ctx);

@@ -68,9 +68,12 @@ impl Ctx<'_> {
     }
 }
 
-/// Slows every client that would call more often, from its next call on.
-pub const fn set_think_time_min(world: &mut super::world::World, min: SimDuration) {
-    world.core.think_time_min = min;
+#[doc(hidden)]
+impl super::world::World {
+    /// Slows every client that would call more often, from its next call on.
+    pub const fn set_think_time_min(&mut self, min: SimDuration) {
+        self.core.think_time_min = min;
+    }
 }
 
 /// A temporary slowdown of a disk or CPU.

@@ -18,21 +18,27 @@ pub struct LogLine {
     pub text: String,
 }
 
-pub fn keep_log_lines(world: &mut World) {
-    world.core.log_lines.get_or_insert_default();
+#[doc(hidden)]
+impl World {
+    pub fn keep_log_lines(&mut self) {
+        self.core.log_lines.get_or_insert_default();
+    }
+
+    pub fn log_lines(&self) -> &[LogLine] {
+        self.core.log_lines.as_deref().unwrap_or_default()
+    }
 }
 
-pub fn log_lines(world: &World) -> &[LogLine] {
-    world.core.log_lines.as_deref().unwrap_or_default()
-}
-
-pub fn log_line(ctx: &mut Ctx<'_>, text: &str) {
-    let (at, event, by) = (ctx.core.now, ctx.core.event, ctx.me());
-    let Some(lines) = &mut ctx.core.log_lines else { return };
-    let text = match lines.len() {
-        ..LINES_MAX => text.to_string(),
-        LINES_MAX => format!("the log is cut after {LINES_MAX} lines"),
-        _ => return,
-    };
-    lines.push(LogLine { at, event, by, text });
+#[doc(hidden)]
+impl Ctx<'_> {
+    pub fn log_line(&mut self, text: &str) {
+        let by = self.me();
+        let Some(lines) = &mut self.core.log_lines else { return };
+        let text = match lines.len() {
+            ..LINES_MAX => text.to_string(),
+            LINES_MAX => format!("the log is cut after {LINES_MAX} lines"),
+            _ => return,
+        };
+        lines.push(LogLine { at: self.core.now, event: self.core.event, by, text });
+    }
 }

@@ -15,7 +15,6 @@ use hadr_core::engine::digest::hash;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::true_time;
 use hadr_zookeeper::api::{WatchKind, ZkAnswer, ZkError, ZkResult};
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use serde_json::{Value, json};
@@ -250,7 +249,7 @@ impl Sessions {
                     if !is_wanted {
                         continue;
                     }
-                    leadership.on_notification(true_time(ctx));
+                    leadership.on_notification(ctx.true_time());
                     json!({ "input": "zk-watch", "path": *path, "event": event_name(kind) })
                 }
                 ZkEvent::Reply { id, result } => {
@@ -310,11 +309,11 @@ impl Sessions {
         }
         track_nodes(number, &request, result, leadership);
         match (purpose, result) {
-            (Purpose::Contest, Ok(_)) => leadership.on_news(true_time(ctx)),
-            (Purpose::Overwrite, Ok(_)) => leadership.on_overwritten(true_time(ctx)),
+            (Purpose::Contest, Ok(_)) => leadership.on_news(ctx.true_time()),
+            (Purpose::Overwrite, Ok(_)) => leadership.on_overwritten(ctx.true_time()),
             (Purpose::Read(read), Ok(_) | Err(ZkError::NoNode)) => {
                 let result = hash(input.to_string().as_bytes());
-                leadership.on_read(read, result, true_time(ctx));
+                leadership.on_read(read, result, ctx.true_time());
             }
             (Purpose::Housekeeping, Ok(_)) | (_, Err(_)) => {}
         }

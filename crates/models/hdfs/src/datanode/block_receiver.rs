@@ -8,8 +8,8 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, DiskOutcome, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
+use hadr_core::mutation;
 use hadr_core::rpc::selector::with_timer_slack;
-use hadr_core::{mutation, slow_start};
 
 use super::replicas::{Replica, Replicas};
 use super::{Node, tags};
@@ -144,7 +144,7 @@ impl Node {
             None => self.acknowledge(conn, number, ctx),
             Some(Mirror { conn: Some(next), .. }) => {
                 if number == 0 {
-                    slow_start(ctx, next, bytes);
+                    ctx.slow_start(next, bytes);
                 }
                 ctx.send::<DataTransfer>(next, Data::Packet { number, bytes, last });
             }

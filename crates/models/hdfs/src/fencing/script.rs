@@ -7,7 +7,6 @@ use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
 use hadr_core::model::{CommandSpec, Population};
-use hadr_core::true_time;
 
 use super::methods::ShellEnd;
 
@@ -39,7 +38,7 @@ pub const CHANGE: CommandSpec = CommandSpec {
 /// The overridden script outcome, if any, and the remaining time of a temporary one.
 pub(super) fn outcome_override(ctx: &Ctx<'_>) -> Option<(ShellEnd, Option<SimDuration>)> {
     let Scripts { ends, until } = *ctx.records::<Scripts>(SCRIPTS)?.last()?;
-    let now = true_time(ctx);
+    let now = ctx.true_time();
     until.is_none_or(|until| now < until).then(|| (ends, until.map(|until| until.since(now))))
 }
 

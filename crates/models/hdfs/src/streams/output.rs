@@ -13,7 +13,6 @@ use hadr_core::history::ContentHash;
 use hadr_core::model::TracepointSpec;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
 use hadr_core::rpc::retry::{Failure, ProxyId};
-use hadr_core::slow_start;
 
 use super::input::Found;
 use super::peer::{Peer, PeerEvent};
@@ -352,7 +351,7 @@ impl OutputStream {
         let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
         // Each pipeline has a new connection.
         if let Some(conn) = self.peer.conn() {
-            slow_start(ctx, conn, bytes);
+            ctx.slow_start(conn, bytes);
         }
         for number in self.acknowledged..packets {
             self.peer.send(Data::Packet { number, bytes, last: false }, ctx);

@@ -4,11 +4,11 @@
 //! process sees its host's clocks, but not simulated time or another process's state.
 
 mod agent;
-pub(crate) mod console;
+mod console;
 pub mod handshake;
-pub(crate) mod slow_start;
+mod slow_start;
 mod timers;
-pub(crate) mod true_time;
+mod true_time;
 
 use super::core::{Core, Listener};
 use super::effects::Effect;

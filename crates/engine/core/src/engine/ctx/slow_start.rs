@@ -11,11 +11,14 @@ const WINDOW_MAX_BYTES: u32 = 4 << 20;
 /// On shorter links, the measured processing times already include these round trips.
 const ROUND_TRIP_MIN: SimDuration = SimDuration::from_millis(1);
 
-/// Delays the next message on a connection that has carried no bulk data yet.
-pub fn slow_start(ctx: &mut Ctx<'_>, conn: Conn, bytes: u32) {
-    if ctx.is_open(conn) && ROUND_TRIP_MIN <= ctx.core.mean_round_trip(conn) {
-        let sent_at = ctx.work_done();
-        ctx.core.add_round_trips(conn, waits_for_window(bytes), sent_at);
+#[doc(hidden)]
+impl Ctx<'_> {
+    /// Delays the next message on a connection that has carried no bulk data yet.
+    pub fn slow_start(&mut self, conn: Conn, bytes: u32) {
+        if self.is_open(conn) && ROUND_TRIP_MIN <= self.core.mean_round_trip(conn) {
+            let sent_at = self.work_done();
+            self.core.add_round_trips(conn, waits_for_window(bytes), sent_at);
+        }
     }
 }
 

@@ -3,7 +3,10 @@
 use super::Ctx;
 use crate::engine::time::SimTime;
 
-/// For checks only: orders events on different hosts. A protocol must not act on it.
-pub const fn true_time(ctx: &Ctx<'_>) -> SimTime {
-    ctx.core.now
+#[doc(hidden)]
+impl Ctx<'_> {
+    /// For checks only: orders events on different hosts. A protocol must not act on it.
+    pub const fn true_time(&self) -> SimTime {
+        self.core.now
+    }
 }

@@ -41,24 +41,31 @@ impl KeptAddresses {
     }
 }
 
-/// Makes this process keep the addresses that it resolves, and forgets those that it had. If any of
-/// their names has changed, returns the connections that the process has opened.
-pub fn keep_addresses(ctx: &mut Ctx<'_>) -> Vec<Conn> {
-    let me = ctx.me();
-    let before = ctx.core.names.kept.0.insert(me, OrdMap::new()).unwrap_or_default();
-    let core: &Core = ctx.core;
-    if before.iter().all(|(name, kept)| core.published(*name) == kept.resolved.1) {
-        return Vec::new();
+#[doc(hidden)]
+impl Ctx<'_> {
+    /// Makes this process keep the addresses that it resolves, and forgets those that it had. If
+    /// any of their names has changed, returns the connections that the process has opened.
+    pub fn keep_addresses(&mut self) -> Vec<Conn> {
+        let me = self.me();
+        let before = self.core.names.kept.0.insert(me, OrdMap::new()).unwrap_or_default();
+        let core: &Core = self.core;
+        if before.iter().all(|(name, kept)| core.published(*name) == kept.resolved.1) {
+            return Vec::new();
+        }
+        let own = core
+            .conns
+            .iter()
+            .enumerate()
+            .filter(|(_, conn)| conn.processes[0] == me && conn.open[0]);
+        own.map(|(slot, conn)| Conn { end: end_of(slot, 0), generation: conn.generation }).collect()
     }
-    let own = core.conns.iter().enumerate().filter(|(_, it)| it.processes[0] == me && it.open[0]);
-    own.map(|(slot, it)| Conn { end: end_of(slot, 0), generation: it.generation }).collect()
-}
 
-/// Notes that the server has answered. A firewall that resets a connection does not count.
-pub fn confirm_address(conn: Conn, ctx: &mut Ctx<'_>) {
-    let me = ctx.me();
-    let names = ctx.core.names.kept.0.get_mut(&me).into_iter();
-    for kept in names.flat_map(OrdMap::values_mut).filter(|kept| kept.conn == conn) {
-        kept.has_answered = true;
+    /// Notes that the server has answered. A firewall that resets a connection does not count.
+    pub fn confirm_address(&mut self, conn: Conn) {
+        let me = self.me();
+        let names = self.core.names.kept.0.get_mut(&me).into_iter();
+        for kept in names.flat_map(OrdMap::values_mut).filter(|kept| kept.conn == conn) {
+            kept.has_answered = true;
+        }
     }
 }

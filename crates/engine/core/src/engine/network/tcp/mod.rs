@@ -8,7 +8,7 @@ mod connection;
 pub(crate) mod dns;
 mod impaired;
 pub(crate) mod ipvs;
-pub(crate) mod kept_addresses;
+mod kept_addresses;
 pub(crate) mod missing_names;
 mod neighbour;
 #[cfg(test)]
