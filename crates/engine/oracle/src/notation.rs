@@ -4,14 +4,11 @@ use hadr_core::history::{Position, Term};
 
 /// The notation of one replicated log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Notation {
     /// ZooKeeper: `zxid 0x100000002`, `epoch 1`.
     Zxid,
     /// HDFS: `txid 61`, `epoch 1`.
     Txid,
-    /// `write 61`, `term 1`. No built-in resource uses it, but it is released.
-    Writers,
     /// Any other log: `position 61`, `term 1`.
     #[default]
     Generic,
@@ -23,7 +20,6 @@ impl Notation {
         match self {
             Notation::Zxid => format!("zxid {position:#x}"),
             Notation::Txid => format!("txid {position}"),
-            Notation::Writers => format!("write {}", position & u64::from(u32::MAX)),
             Notation::Generic => format!("position {position}"),
         }
     }
@@ -32,7 +28,7 @@ impl Notation {
     pub fn term(self, Term(term): Term) -> String {
         match self {
             Notation::Zxid | Notation::Txid => format!("epoch {term}"),
-            Notation::Writers | Notation::Generic => format!("term {term}"),
+            Notation::Generic => format!("term {term}"),
         }
     }
 

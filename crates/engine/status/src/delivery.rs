@@ -153,7 +153,6 @@ impl Copies {
 
 /// How a working copy behaves.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CopySpec {
     pub process: ProcessId,
     /// What one write is, such as `file`.

@@ -6,7 +6,6 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Report {
     /// The server has loaded its data. Its cluster has this many shards.
     Loaded {
@@ -73,7 +72,6 @@ impl Report {
 
 /// What a service needs from a shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Access {
     /// The answer of one server.
     Single,

@@ -6,7 +6,6 @@ use crate::{Access, View};
 
 /// A cluster, and how a service uses it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Store {
     /// The role that holds the data.
     pub role: &'static str,
@@ -22,7 +21,6 @@ impl Store {
 
 /// The unavailable part of a store, in shards or blocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Shortfall {
     pub unavailable: u64,
     /// Of those, the number that no reachable server could take over.

@@ -2,7 +2,6 @@
 
 /// Whether time alone can end a wait. The greatest among a service's waits applies to the service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Outlook {
     MayEnd,
     /// The server cannot recover by itself, and another one has not taken over so far.
@@ -14,7 +13,6 @@ pub enum Outlook {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Wait {
     /// Completes the sentence "The service was waiting for …".
     pub what: String,

@@ -22,7 +22,6 @@ pub(crate) const YOU_ARE_DEAD: &str = "YouAreDeadException: the Master has expir
 
 /// An operation on a table. Only operations on one row are atomic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RowRequest {
     Get {
         row: u64,
@@ -67,7 +66,6 @@ impl RowRequest {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RowResponse {
     /// Whether a mutation changed the row.
     pub is_applied: bool,

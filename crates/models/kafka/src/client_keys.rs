@@ -11,7 +11,6 @@ use crate::wire::Seek;
 
 /// The replicas that must have a record before the producer reports success.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Acks {
     None,
     Leader,
@@ -46,7 +45,6 @@ impl Value for Acks {
 
 /// What a client does when none of the brokers in its metadata is available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Recovery {
     None,
     Rebootstrap,
@@ -78,7 +76,6 @@ impl Value for Recovery {
 
 /// Where a consumer without a valid offset begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reset {
     Earliest,
     Latest,

@@ -12,7 +12,6 @@ use crate::keys::{KAFKA_3_9, Limit, ms, s};
 
 /// Whether a copy is a topic of its own (`SOURCE.TOPIC`), or has the name of the original.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Policy {
     Default,
     Identity,
@@ -44,7 +43,6 @@ impl Value for Policy {
 
 /// The cluster that stores the offset syncs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Location {
     Source,
     Target,

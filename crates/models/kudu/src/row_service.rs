@@ -1,7 +1,7 @@
 //! Inserts, upserts and range scans at a tablet server.
 //!
-//! Upstream, these are the `Write` and `Scan` calls of `TabletServerService`. They are a service of
-//! their own here because the released `TabletRequest` cannot gain variants.
+//! Upstream, these are the `Write` and `Scan` calls of `TabletServerService`. Here they are a
+//! service of their own, on a separate port.
 
 use hadr_core::engine::process::Port;
 
@@ -14,7 +14,6 @@ pub(crate) struct RowService;
 
 /// An operation on a Kudu table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RowOperation {
     /// Writes a row unless its key exists. In that case (`AlreadyPresent`), the response has the
     /// existing row.

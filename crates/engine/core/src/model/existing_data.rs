@@ -11,7 +11,6 @@ use crate::engine::id::ProcessId;
 
 /// The disks of all processes at one instant.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Disks {
     /// Indexed by process ID.
     pub images: Vec<DiskImage>,
@@ -39,7 +38,6 @@ impl Disks {
 
 /// A cluster of one system.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Cluster {
     /// The name shown to users, such as `hdfs`.
     pub system: &'static str,
@@ -54,7 +52,6 @@ impl Cluster {
 
 /// The loss of one kind of data within a cluster.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Tally {
     /// What is counted, in the plural, such as `blocks`.
     pub unit: &'static str,
@@ -78,7 +75,6 @@ impl Tally {
 }
 
 /// The input and the results of an audit.
-#[non_exhaustive]
 pub struct DataAudit<'a> {
     pub population: &'a Population,
     pub sizes: &'a BTreeMap<String, u64>,
@@ -129,8 +125,8 @@ impl<'a> DataAudit<'a> {
     }
 }
 
-/// The audits of the built-in systems. The `hadr` crate supplies them at link time, because the
-/// released `System` cannot gain a field.
+/// The audits of the built-in systems. The `hadr` crate supplies them at link time, so that a
+/// custom `System` need not declare one.
 pub struct DataAuditors(pub &'static [fn(&mut DataAudit<'_>)]);
 
 inventory::collect!(DataAuditors);

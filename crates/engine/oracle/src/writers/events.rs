@@ -1,6 +1,4 @@
 //! The events in which external programs and their protected resource report writes.
-//!
-//! The released `HistoryEvent` cannot gain a variant, so these are named events.
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};

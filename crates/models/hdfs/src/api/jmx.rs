@@ -16,7 +16,6 @@ pub fn is_enabled(config: &Config) -> bool {
 
 /// A JVM's heap and pauses. The counters start at 0 when the JVM starts.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct JvmMetrics {
     /// Live data and garbage in the old generation.
     pub old_used_bytes: u64,
@@ -30,7 +29,6 @@ pub struct JvmMetrics {
 
 /// What a NameNode reports.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Attributes {
     pub jvm: JvmMetrics,
     pub is_active: bool,
@@ -42,7 +40,6 @@ pub struct Attributes {
 pub struct Jmx;
 
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum JmxMessage {
     GetAttributes,
     Response(Attributes),

@@ -45,7 +45,6 @@ pub(crate) const INTERFACES: [InterfaceSpec; 2] = [
 
 /// An entry of a streamed file. It is stored whole or not at all.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StreamRecord {
     /// The content, which only the application interprets.
     pub words: [u64; 4],

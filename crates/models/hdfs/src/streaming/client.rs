@@ -21,7 +21,6 @@ const RENEW: u32 = 0x122;
 const RENEW_INTERVAL: SimDuration = SimDuration::from_secs(30);
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum StreamEvent {
     /// Progress of the operation with this key.
     File(u64, StreamOutcome),
@@ -31,7 +30,6 @@ pub enum StreamEvent {
 
 /// Every outcome except `Opened` and `Flushed` ends the operation and frees its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum StreamOutcome {
     /// The NameNode has granted the lease.
     Opened,

@@ -9,12 +9,10 @@ use crate::protocol::standbys::Standby;
 pub const PATRONI_PORT: Port = Port(8008);
 
 /// Patroni's REST API. Each request has its own connection.
-#[non_exhaustive]
 pub struct PatroniApi;
 
 /// A request to Patroni's REST API, or its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RestMessage {
     /// `GET /patroni`: asks for the status of the member's server.
     GetPatroni,

@@ -13,7 +13,6 @@ const DEFAULT_PRIORITY: u8 = 100;
 
 /// The settings of one host's VRRP instance.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct VrrpSettings {
     /// The priority, timers and preemption rules.
     pub options: Options,

@@ -187,12 +187,7 @@ impl Namespace {
     /// writer, unless they are streamed.
     ///
     /// `from` defaults to the empty tree and `to` to the current tree. Returns `None` if either
-    /// snapshot is missing.
-    pub fn changed_between(&self, from: Option<u64>, to: Option<u64>) -> Option<Vec<Changed>> {
-        self.diff(from, to, OpenFiles::Growing)
-    }
-
-    /// Like [`Self::changed_between`]. A streamed file is listed as closed, whatever its state.
+    /// snapshot is missing. A streamed file is listed as closed, whatever its state.
     pub(crate) fn diff(
         &self,
         from: Option<u64>,
@@ -255,7 +250,7 @@ mod tests {
             last: Some(Default::default())
         }));
         assert_eq!(tree.lookup(&path).unwrap().content, Content::Truncated);
-        assert_eq!(tree.changed_between(None, None), Some(vec![]));
+        assert_eq!(tree.diff(None, None, OpenFiles::Growing), Some(vec![]));
     }
 
     /// The same sequence on Hadoop 3.4.1 gave the same diffs.
@@ -300,7 +295,7 @@ mod tests {
         tree.create_snapshot(3, |_| ()).unwrap();
 
         let diff = |from, to| -> Option<Vec<([u64; 2], Option<u64>)>> {
-            let all = tree.changed_between(from, to)?.into_iter();
+            let all = tree.diff(from, to, OpenFiles::Growing)?.into_iter();
             let diff = |changed: Changed| {
                 (changed.path.map(|name| name.0), changed.now.map(|inode| inode.content.digest()))
             };

@@ -74,11 +74,6 @@ impl<R> CommitProcessor<R> {
         Released { answered, reads }
     }
 
-    /// Whether the session has a write in flight at this server.
-    pub fn is_pending(&self, session: SessionId) -> bool {
-        self.waiting.contains_key(&session)
-    }
-
     /// The number of pending requests.
     pub fn len(&self) -> usize {
         self.waiting.values().map(VecDeque::len).sum()
@@ -131,7 +126,7 @@ mod tests {
         let mut processor = CommitProcessor::default();
         processor.submit(ANN, Some(Cxid(7)), "write 7");
         assert_eq!(processor.committed(ANN, Cxid(6)).answered, None);
-        assert!(processor.is_pending(ANN));
+        assert_eq!(processor.len(), 1);
         assert_eq!(processor.committed(ANN, Cxid(7)).answered, Some("write 7"));
     }
 }

@@ -114,15 +114,6 @@ impl SessionTracker {
         }
     }
 
-    /// Calls [`SessionTracker::touch`] with the session's stored timeout, for a client connected to
-    /// the leader.
-    pub fn touch_local(&mut self, session: SessionId, now: Monotonic) -> bool {
-        let Some(timeout) = self.sessions.get(&session).map(|tracked| tracked.timeout) else {
-            return false;
-        };
-        self.touch(session, timeout, now)
-    }
-
     /// The longest session timeout seen so far.
     pub const fn longest(&self) -> SimDuration {
         self.longest
@@ -196,7 +187,8 @@ impl SessionTracker {
     }
 
     /// When the session expires unless touched, in milliseconds on the leader's clock.
-    pub fn expires_at_ms(&self, session: SessionId) -> Option<u64> {
+    #[cfg(test)]
+    fn expires_at_ms(&self, session: SessionId) -> Option<u64> {
         self.sessions.get(&session)?.bucket_ms
     }
 
@@ -316,7 +308,7 @@ mod tests {
         tracker.set_closing(S);
         tracker.set_owner(S, first);
         assert_eq!(tracker.check(S, first), Err(Refusal::Closing));
-        assert!(!tracker.touch_local(S, ms(1)));
+        assert!(!tracker.touch(S, SimDuration::from_secs(10), ms(1)));
         tracker.remove(S);
         assert_eq!(tracker.check(S, first), Err(Refusal::Unknown));
         assert_eq!(tracker.expires_at_ms(S), None);
