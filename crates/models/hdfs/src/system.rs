@@ -13,7 +13,7 @@ use super::{
 /// HDFS high availability.
 pub const SYSTEM: System = System {
     name: "hdfs",
-    model_version: 32,
+    model_version: 33,
     roles: &[
         &namenode_roles::ROLES,
         &journal_roles::ROLES,
@@ -70,7 +70,7 @@ pub const SYSTEM: System = System {
         &[crate::distcp::TARGET_MODIFIED],
         &streaming::events::EVENTS,
         &router::roles::EVENTS,
-        &[namenode::dfsadmin::SAFE_MODE_FORCED, fencing::effects::POWERED_OFF],
+        &[namenode::dfsadmin::SAFE_MODE_FORCED, fencing::POWERED_OFF],
     ],
     milestones: zkfc::MILESTONES,
     waits: namenode::resources::WAITS,

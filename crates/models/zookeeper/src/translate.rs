@@ -40,8 +40,10 @@ pub fn request(wire: &ZkRequest) -> Request {
         }
         ZkRequest::CloseSession => Request::Write(Op::CloseSession),
         ZkRequest::Create { .. }
+        | ZkRequest::CreateContainer { .. }
         | ZkRequest::Delete { .. }
         | ZkRequest::SetData { .. }
+        | ZkRequest::SetAcl { .. }
         | ZkRequest::Check { .. }
         | ZkRequest::Reconfig { .. }
         | ZkRequest::Multi(_) => Request::Write(op(wire)),
@@ -55,12 +57,16 @@ fn op(wire: &ZkRequest) -> Op {
         ZkRequest::Create { path, data, mode } => {
             Op::Create { path: to_path(path), data: payload(*data), mode: create_mode(*mode) }
         }
+        ZkRequest::CreateContainer { path, data } => {
+            Op::Create { path: to_path(path), data: payload(*data), mode: CreateMode::CONTAINER }
+        }
         ZkRequest::Delete { path, version } => {
             Op::Delete { path: to_path(path), version: expected(*version) }
         }
         ZkRequest::SetData { path, data, version } => {
             Op::SetData { path: to_path(path), data: payload(*data), version: expected(*version) }
         }
+        ZkRequest::SetAcl { path, acl } => Op::SetAcl { path: to_path(path), acl: *acl },
         ZkRequest::Check { path, version } => {
             Op::Check { path: to_path(path), version: expected(*version) }
         }
@@ -86,7 +92,7 @@ const fn payload(data: ZnodeData) -> Data {
 }
 
 const fn create_mode(mode: ZnodeMode) -> CreateMode {
-    CreateMode { ephemeral: mode.ephemeral, sequential: mode.sequential }
+    CreateMode { ephemeral: mode.ephemeral, sequential: mode.sequential, container: false }
 }
 
 const fn expected(version: Option<u32>) -> Version {
@@ -119,6 +125,7 @@ fn stat(stat: Stat) -> ZnodeStat {
         cversion: stat.cversion,
         ephemeral_owner: stat.ephemeral_owner.map_or(0, |owner| owner.0),
         num_children: stat.num_children,
+        is_container: stat.is_container,
     }
 }
 
@@ -136,6 +143,7 @@ const fn error(code: Code) -> ZkError {
         Code::NewConfigNoQuorum => ZkError::NewConfigNoQuorum,
         Code::ReconfigInProgress => ZkError::ReconfigInProgress,
         Code::ReconfigDisabled => ZkError::ReconfigDisabled,
+        Code::NoAuth => ZkError::NoAuth,
     }
 }
 

@@ -1,7 +1,7 @@
 //! ZooKeeper identifiers, requests, transactions, responses and error codes.
 //!
 //! Follows ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*` and `data/Stat`.
-//! TTL and container nodes, persistent watches and node timestamps are not modelled.
+//! TTL nodes, the deletion of containers, persistent watches and node timestamps are not modelled.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -10,6 +10,7 @@ use std::sync::Arc;
 use hadr_core::engine::time::SimDuration;
 
 use super::reconfig::Reconfig;
+use crate::acl::{Acl, ENTRY_BYTES};
 use crate::protocol::zab::Voters;
 pub use crate::protocol::zab::Zxid;
 
@@ -125,13 +126,15 @@ pub struct CreateMode {
     pub ephemeral: bool,
     /// Its name is suffixed with the parent's count of creations.
     pub sequential: bool,
+    /// May be deleted once it has lost its last child.
+    pub container: bool,
 }
 
 impl CreateMode {
-    pub const PERSISTENT: CreateMode = CreateMode { ephemeral: false, sequential: false };
-    pub const EPHEMERAL: CreateMode = CreateMode { ephemeral: true, sequential: false };
-    pub const PERSISTENT_SEQUENTIAL: CreateMode = CreateMode { ephemeral: false, sequential: true };
-    pub const EPHEMERAL_SEQUENTIAL: CreateMode = CreateMode { ephemeral: true, sequential: true };
+    pub const PERSISTENT: CreateMode =
+        CreateMode { ephemeral: false, sequential: false, container: false };
+    pub const EPHEMERAL: CreateMode = CreateMode { ephemeral: true, ..CreateMode::PERSISTENT };
+    pub const CONTAINER: CreateMode = CreateMode { container: true, ..CreateMode::PERSISTENT };
 }
 
 /// A request that must become a transaction.
@@ -156,6 +159,8 @@ pub enum Op {
         /// Expected data version.
         version: Version,
     },
+    /// Replace a node's ACL.
+    SetAcl { path: Path, acl: Acl },
     /// Fail unless the version is as expected; only inside `Multi`.
     Check {
         path: Path,
@@ -253,6 +258,8 @@ pub enum Txn {
         /// Final name.
         path: Path,
         data: Data,
+        acl: Acl,
+        is_container: bool,
         /// The owning session, if the node is ephemeral.
         ephemeral_owner: Option<SessionId>,
         /// The parent's count of creations, this one included.
@@ -267,6 +274,10 @@ pub enum Txn {
         data: Data,
         /// The version that results.
         version: u32,
+    },
+    SetAcl {
+        path: Path,
+        acl: Acl,
     },
     /// Changes nothing; keeps its place among the answers of a `Multi`.
     Check {
@@ -314,6 +325,7 @@ impl Txn {
             Txn::Create { path, data, .. } => text(path) + 4 + data.bytes + 33,
             Txn::Delete { path } => text(path),
             Txn::SetData { path, data, .. } => text(path) + 8 + data.bytes,
+            Txn::SetAcl { path, .. } => text(path) + 8 + 2 * ENTRY_BYTES,
             Txn::Check { path } => text(path) + 4,
             Txn::Multi(parts) => parts.iter().map(|part| 12 + part.body_bytes()).sum::<u32>() + 4,
             Txn::Reconfig { voters } => 50 + 60 * voters.0.count_ones(),
@@ -326,8 +338,9 @@ impl Txn {
 
     fn fold(&self, hash: &mut Fnv) {
         match self {
-            Txn::Create { path, data, ephemeral_owner, parent_cversion } => {
-                hash.word(1).text(path).data(*data);
+            Txn::Create { path, data, acl, is_container, ephemeral_owner, parent_cversion } => {
+                let op_code = if *is_container { 11 } else { 1 };
+                hash.word(op_code ^ acl.digest()).text(path).data(*data);
                 hash.word(ephemeral_owner.map_or(0, |owner| owner.0));
                 hash.word(u64::from(*parent_cversion));
             }
@@ -358,6 +371,9 @@ impl Txn {
             }
             Txn::Reconfig { voters } => {
                 hash.word(9).word(voters.0);
+            }
+            Txn::SetAcl { path, acl } => {
+                hash.word(10).text(path).word(acl.digest());
             }
         }
     }
@@ -406,6 +422,7 @@ pub struct Stat {
     /// The owning session, if the node is ephemeral.
     pub ephemeral_owner: Option<SessionId>,
     pub num_children: u32,
+    pub is_container: bool,
 }
 
 /// Why a request is refused (`KeeperException.Code`).
@@ -435,6 +452,8 @@ pub enum Code {
     ReconfigInProgress,
     /// -123: `reconfigEnabled` is off.
     ReconfigDisabled,
+    /// -102: the ACL denies the operation.
+    NoAuth,
 }
 
 /// The response to a successful request.
@@ -444,7 +463,7 @@ pub enum Answer {
     Done,
     /// The final name of a created node.
     Created(Path),
-    /// `SetData`, `Exists`.
+    /// `SetData`, `SetAcl`, `Exists`.
     Stat(Stat),
     /// `GetData`.
     Data(Data, Stat),
