@@ -100,13 +100,12 @@ impl CheckpointFile {
         }
     }
 
-    /// A checkpoint that another executable wrote for this campaign, or one of release 0.1.0.
+    /// A checkpoint that another executable wrote for this campaign.
     pub(crate) fn of_other_build(&self) -> Option<PathBuf> {
         let (campaign, _) = self.path.file_name()?.to_str()?.rsplit_once('-')?;
-        let entries = self.path.parent()?.read_dir().ok()?.flatten().filter(|entry| {
-            let name = entry.file_name();
-            name == "finished.jsonl" || name.to_string_lossy().starts_with(campaign)
-        });
+        let entries = self.path.parent()?.read_dir().ok()?.flatten();
+        let entries =
+            entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(campaign));
         entries.map(|entry| entry.path()).filter(|path| *path != self.path).min()
     }
 }

@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
+use hadr_migrate::hms_on_kudu::path_for_finding;
 use hadr_scenario::reader::read::tree_hash;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::plain_text::check_text;
-use hadr_scenario::syntax::source::{read_text, read_tree};
+use hadr_scenario::syntax::source::{read_text, read_tree_with};
 use hadr_scenario::syntax::tree::read_toml;
-use hadr_scenario::{Disaster, Document, Request, Scenario, Vocabulary, load};
+use hadr_scenario::{
+    Document, FileReader, Loaded, Override, Reading, Request, Scenario, Vocabulary,
+};
 
 use crate::Error;
 use crate::files::Disk;
@@ -16,29 +19,76 @@ use crate::stored::snapshot::Snapshot;
 /// The size limit for a file of prices or hazards.
 pub(crate) const ASSUMPTIONS_BYTES_MAX: usize = 65_536;
 
+/// Reads like [`Disk`].
+struct Input {
+    /// Whether built-in designs have the meaning that a finding may have been made with.
+    is_for_finding: bool,
+}
+
+impl FileReader for Input {
+    fn read(&self, path: &str) -> Result<Vec<u8>, String> {
+        if self.is_for_finding { Disk.read(&path_for_finding(path)) } else { Disk.read(path) }
+    }
+
+    fn is_resolved(&self, path: &str) -> bool {
+        Disk.is_resolved(path)
+    }
+
+    // TEMP: `Disk` implements this method, and `read_loaded` uses `Disk` for its first attempt.
+    fn is_stored(&self, path: &str) -> bool {
+        Snapshot::applied().lacks_copies || Disk.is_resolved(path)
+    }
+}
+
+/// Loads one scenario or disaster, with the settings that it states.
+pub(crate) fn read_loaded(
+    path: &str,
+    sets: &[Override],
+    vocabulary: &Vocabulary,
+) -> Result<Loaded, Error> {
+    let load = |reader: &Input| Request { path, sets, reader, vocabulary }.load();
+    let is_finding = |reading: &Reading| match &reading.loaded.document {
+        Document::Scenario(scenario) => scenario.finding.is_some(),
+        Document::Disaster(_) => false,
+    };
+    let reading = load(&Input { is_for_finding: false }).or_else(|error| {
+        load(&Input { is_for_finding: true }).ok().filter(is_finding).ok_or(error)
+    });
+    Ok(reading?.loaded)
+}
+
 /// Reads one scenario or disaster.
+pub(crate) fn read_with(
+    path: &str,
+    sets: &[Override],
+    vocabulary: &Vocabulary,
+) -> Result<Document, Error> {
+    let mut document = read_loaded(path, sets, vocabulary)?.document;
+    if let Document::Scenario(scenario) = &mut document
+        && Snapshot::applied().lacks_copies
+    {
+        // Such a result identifies its scenarios by hashes that include their secrets.
+        scenario.hash = tree_hash(&read_tree_with(path, sets, &Disk, &mut Sources::default())?);
+    }
+    Ok(document)
+}
+
+/// Like [`read_with`], for the `--set` arguments of a user.
 pub(crate) fn read(
     path: &str,
     sets: &[String],
     vocabulary: &Vocabulary,
 ) -> Result<Document, Error> {
-    let mut document = load(path, sets, &Disk, vocabulary)?.document;
-    if let Document::Scenario(scenario) = &mut document
-        && Snapshot::applied().is_first_release()
-    {
-        // That release hashed the scenario with its secrets.
-        scenario.hash = tree_hash(&read_tree(path, sets, &Disk, &mut Sources::default())?);
-    }
-    Ok(document)
+    read_with(path, &Override::all_written(sets), vocabulary)
 }
 
 /// Reads one scenario.
-pub(crate) fn read_scenario(
+pub(crate) fn read_scenario_with(
     path: &str,
-    sets: &[String],
+    sets: &[Override],
     vocabulary: &Vocabulary,
 ) -> Result<Arc<Scenario>, Error> {
-    match read(path, sets, vocabulary)? {
+    match read_with(path, sets, vocabulary)? {
         Document::Scenario(scenario) => Ok(Arc::new(*scenario)),
         Document::Disaster(_) => Err(Error::InvalidInput(format!(
             "{path}: a disaster has no topology and cannot run by itself; apply it to a design \
@@ -47,44 +97,13 @@ pub(crate) fn read_scenario(
     }
 }
 
-/// Reads a design as the first release did, if that differs. It serves the disasters that do not
-/// apply to the present design.
-pub(crate) fn read_first_meaning(
+/// Like [`read_scenario_with`], for the `--set` arguments of a user.
+pub(crate) fn read_scenario(
     path: &str,
     sets: &[String],
     vocabulary: &Vocabulary,
-) -> Option<Scenario> {
-    let sets = hadr_scenario::Override::all_written(&design_overrides(sets));
-    let request = Request { path, sets: &sets, reader: &Disk, vocabulary };
-    match request.load_first_meaning()?.loaded.document {
-        Document::Scenario(design) => Some(*design),
-        Document::Disaster(_) => None,
-    }
-}
-
-/// Whether some of the disasters apply only to `first`, and none only to the `present` design.
-pub(crate) fn needs_first_meaning<'a>(
-    present: &Scenario,
-    first: &Scenario,
-    disasters: impl Iterator<Item = &'a Disaster>,
-    vocabulary: &Vocabulary,
-) -> bool {
-    let applies = |it| [present, first].map(|design| design.with_disaster(it, vocabulary).is_ok());
-    let found = Vec::from_iter(disasters.map(applies));
-    found.contains(&[false, true]) && !found.contains(&[true, false])
-}
-
-/// Applies a disaster to a design, or else to the result of `first_meaning`.
-pub(crate) fn apply_disaster(
-    design: &Scenario,
-    disaster: &Disaster,
-    vocabulary: &Vocabulary,
-    first_meaning: impl FnOnce() -> Option<Scenario>,
-) -> Result<Scenario, String> {
-    design.with_disaster(disaster, vocabulary).or_else(|reason| {
-        let applied = first_meaning().and_then(|it| it.with_disaster(disaster, vocabulary).ok());
-        applied.ok_or(reason)
-    })
+) -> Result<Arc<Scenario>, Error> {
+    read_scenario_with(path, &Override::all_written(sets), vocabulary)
 }
 
 /// Whether a `--set` argument changes the faults or their frequency.

@@ -23,9 +23,9 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// Reads the mode of a manifest or shard header. Release 0.1.0 recorded none and was exact.
+    /// Reads the mode of a manifest or shard header.
     pub(crate) fn recorded_in(file: &str, stored: &Value) -> Result<Mode, Error> {
-        stored.get("mode").map_or(Ok(Mode::Exact), Mode::deserialize).map_err(|_| {
+        Mode::deserialize(&stored["mode"]).map_err(|_| {
             let reason = "field \"mode\" must be exact, sparse or auto; restore the file, or use \
                           the hadr version that wrote it";
             Error::InvalidInput(format!("{file}: {reason}"))

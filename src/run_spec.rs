@@ -10,7 +10,7 @@ use hadr_runner::{Lineage, Session, Watch, Watched, check_commands};
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use crate::error::{Error, catch_panic};
-use crate::load::{apply_disaster, read_design_or_disaster, read_first_meaning, read_scenario};
+use crate::load::{read_design_or_disaster, read_scenario};
 use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
@@ -69,11 +69,7 @@ impl RunSpec {
             return Err(Error::InvalidInput(reason.to_string()));
         };
         self.mode.apply(&mut design);
-        let scenario = apply_disaster(&design, &disaster, vocabulary, || {
-            let mut design = read_first_meaning(&self.scenario, &self.sets, vocabulary)?;
-            self.mode.apply(&mut design);
-            Some(design)
-        });
+        let scenario = design.with_disaster(&disaster, vocabulary);
         scenario.map(Arc::new).map_err(|reason| Error::NotApplicable {
             design: self.scenario.clone(),
             disaster: under.clone(),

@@ -6,11 +6,11 @@ use hadr_report::command_line::{CommandLine, redact_value};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::plain_text::printable;
-use hadr_scenario::{Document, Scenario, Vocabulary};
+use hadr_scenario::{Document, Override, Scenario, Vocabulary};
 
 use crate::Error;
 use crate::compare::grid::run_command;
-use crate::load::{apply_disaster, is_disaster_override, read, read_first_meaning};
+use crate::load::{is_disaster_override, read, read_with};
 
 /// The fields correspond to the arguments of `hadr sweep`.
 #[derive(Clone, Copy)]
@@ -76,37 +76,46 @@ impl SweepSpec<'_> {
         (designs.first().copied(), disasters.first().copied())
     }
 
-    /// Loads the design with these further overrides and applies the disaster.
+    // TEMP: callers use `scenario_with`, and `screening::overrides` in place of `Step::sets`.
     pub(crate) fn scenario(
         &self,
         sets: &[String],
         vocabulary: &Vocabulary,
     ) -> Result<Scenario, Error> {
-        let (faults, others): (Vec<String>, Vec<String>) =
-            [self.sets, sets].concat().into_iter().partition(|set| is_disaster_override(set));
+        self.scenario_with(&Override::all_written(sets), vocabulary)
+    }
+
+    /// Loads the design with these further overrides and applies the disaster.
+    pub(crate) fn scenario_with(
+        &self,
+        sets: &[Override],
+        vocabulary: &Vocabulary,
+    ) -> Result<Scenario, Error> {
+        let all = Override::all_written(self.sets).into_iter().chain(sets.iter().cloned());
+        let (faults, others): (Vec<_>, Vec<_>) =
+            all.partition(|set| is_disaster_override(set.as_str()));
         let bad = |message: &str| Error::InvalidInput(message.to_string());
         let (mut design, mut disaster) = (None, None);
         for file in self.files {
             let is_alone = self.files.len() == 1;
             let sets = if is_alone { [&others[..], &faults].concat() } else { others.clone() };
             match read(file, &[], vocabulary)? {
-                Document::Scenario(_) => match read(file, &sets, vocabulary)? {
-                    Document::Scenario(scenario) => design = Some((*scenario, file)),
+                Document::Scenario(_) => match read_with(file, &sets, vocabulary)? {
+                    Document::Scenario(scenario) => design = Some(*scenario),
                     Document::Disaster(_) => {}
                 },
                 Document::Disaster(_) => {
-                    if let Document::Disaster(read) = read(file, &faults, vocabulary)? {
+                    if let Document::Disaster(read) = read_with(file, &faults, vocabulary)? {
                         disaster = Some(read);
                     }
                 }
             }
         }
-        let (design, file) =
+        let design =
             design.ok_or_else(|| bad("no design given; one file must have a [topology]"))?;
         match disaster {
             Some(disaster) => {
-                let first = || read_first_meaning(file, &others, vocabulary);
-                apply_disaster(&design, &disaster, vocabulary, first).map_err(|reason| bad(&reason))
+                design.with_disaster(&disaster, vocabulary).map_err(Error::InvalidInput)
             }
             None if self.files.len() == 2 => {
                 Err(bad("both files are designs; use `hadr compare` to compare designs"))
@@ -146,10 +155,11 @@ impl SweepSpec<'_> {
         let (design, disaster) = self.design_and_disaster(vocabulary);
         let (mut scenarios, mut commands) = (Vec::new(), Vec::new());
         for point in &points {
+            // The path and the value are the user's text from `--over`, as those of a `--set` are.
             let chosen = self.axes.iter().zip(point);
             let sets: Vec<String> =
                 chosen.map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
-            let scenario = self.scenario(&sets, vocabulary)?;
+            let scenario = self.scenario_with(&Override::all_written(&sets), vocabulary)?;
             let design = design.expect("a design was read");
             commands.push(run_command(&scenario, design, disaster, &[self.sets, &sets].concat()));
             scenarios.push(scenario);

@@ -10,8 +10,9 @@ use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::time::SimDuration;
 use hadr_oracle::Verdict;
 use hadr_report::format::paint::Paint;
+use hadr_scenario::model::Settings;
 use hadr_scenario::syntax::source::parse_file_override;
-use hadr_scenario::{Document, Vocabulary, load};
+use hadr_scenario::{Document, Override, Vocabulary, load};
 
 use super::{Failure, Outcome};
 use crate::files::Disk;
@@ -141,7 +142,7 @@ pub(super) fn warn_about_keys(designs: &[(&str, &[String])], vocabulary: &Vocabu
         let Ok(loaded) = load(path, &sets, &Disk, vocabulary) else { continue };
         let mut lines = Vec::from_iter(loaded.unused.iter().map(|key| format!("unused: {key}")));
         if let Document::Scenario(scenario) = &loaded.document {
-            let paths = sets.iter().flat_map(|set| scenario.settings.overruling(set));
+            let paths = sets.iter().flat_map(|set| taking_precedence(set, &scenario.settings));
             let paths = paths.filter(|path| !sets.iter().any(|set| set.starts_with(path)));
             lines.extend(
                 paths.map(|path| format!("note: {path} takes precedence; set it too to change it")),
@@ -158,5 +159,15 @@ pub(super) fn warn_about_keys(designs: &[(&str, &[String])], vocabulary: &Vocabu
             .iter()
             .filter(|line| reported.insert((*line).clone()))
             .for_each(|line| print_stderr(line));
+    }
+}
+
+/// The paths of the role and process settings that hide a `--set` of a `config` key.
+fn taking_precedence(set: &str, settings: &Settings) -> Vec<String> {
+    match Override::written(set).path().as_slice() {
+        [table, _, key] if table == "config" => {
+            settings.overriding(key).map(|name| format!("override.{name}.{key}")).collect()
+        }
+        _ => Vec::new(),
     }
 }

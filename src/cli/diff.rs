@@ -21,7 +21,7 @@ const CONTEXT_EVENTS: usize = 5;
 /// scenario to `seed`.
 fn resolve(which: RunSpec, seed: u64, registry: &Registry) -> Result<RunSpec, Failure> {
     if which.scenario.ends_with(".json")
-        && let Some(stored) = replay::stored_run(&which.scenario)?
+        && let Some(stored) = replay::stored_run(&which.scenario, registry)?
     {
         // A saved run has no history, so it must be simulated again.
         let rerun = stored.which.simulate(registry.clone(), Watch::default())?.record;

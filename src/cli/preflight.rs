@@ -9,17 +9,13 @@ use std::sync::Arc;
 use hadr_check::oversized_quorums;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::{
-    Document, FIRST_MEANING_NOTE, Override, Reading, Request, Scenario, Vocabulary,
-};
+use hadr_scenario::{Document, Override, Reading, Request, Scenario, Vocabulary};
 
 use super::common::print_stderr;
 use super::run_args::RunSpecArgs;
 use super::{Command, Failure, Outcome};
 use crate::files::Disk;
-use crate::load::{
-    design_overrides, is_disaster_override, needs_first_meaning, read_first_meaning,
-};
+use crate::load::{design_overrides, is_disaster_override};
 use crate::plan::inputs::read_file as read_estate_file;
 use crate::{Error, builtin};
 
@@ -96,7 +92,7 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
     }
     let Some(Inputs { files, is_quiet }) = Inputs::of(command) else { return Ok(()) };
     let vocabulary = &Vocabulary::of(registry);
-    let (mut designs, mut disasters) = (Vec::new(), Vec::new());
+    let mut designs = Vec::new();
     let mut programs: Option<BTreeSet<String>> = None;
     for (path, sets) in &files {
         // Fault overrides go to a disaster if there is one, and no other override does.
@@ -119,15 +115,9 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
         if is_quiet {
             continue;
         }
-        print_warnings(path, &reading);
-        match reading.loaded.document {
-            Document::Scenario(scenario) => designs.push((path, *sets, *scenario)),
-            Document::Disaster(written) => {
-                match load(&of_disaster).map(|it| it.1.loaded.document) {
-                    Some(Document::Disaster(disaster)) => disasters.push(disaster),
-                    Some(Document::Scenario(_)) | None => disasters.push(written),
-                }
-            }
+        print_warnings(&reading);
+        if let Document::Scenario(scenario) = reading.loaded.document {
+            designs.push((path, scenario));
         }
     }
 
@@ -136,14 +126,8 @@ pub(super) fn run(command: &Command, registry: &Registry) -> Outcome {
         super::programs::check_used(registry, &used)
             .or_else(|failure| report_to_ci(command, &files[0].0, failure))?;
     }
-    for (path, sets, design) in &designs {
+    for (path, design) in &designs {
         warn_about_quorums(path, design, vocabulary);
-        if let Some(first) = read_first_meaning(path, sets, vocabulary)
-            && designs.iter().all(|(.., other)| other.hash != first.hash)
-            && needs_first_meaning(design, &first, disasters.iter(), vocabulary)
-        {
-            print_stderr(&format!("note: {path}: {FIRST_MEANING_NOTE}"));
-        }
     }
     Ok(())
 }
@@ -170,11 +154,8 @@ pub(super) fn check_removals(
     Ok(request.check_removals(&build).map_err(Error::from)?)
 }
 
-pub(super) fn print_warnings(path: &str, reading: &Reading) {
+pub(super) fn print_warnings(reading: &Reading) {
     reading.warnings.iter().for_each(|warning| print_stderr(&format!("warning: {warning}")));
-    if reading.has_first_meaning {
-        print_stderr(&format!("note: {path}: {FIRST_MEANING_NOTE}"));
-    }
 }
 
 pub(super) fn warn_about_quorums(name: &str, scenario: &Scenario, vocabulary: &Vocabulary) {

@@ -3,40 +3,49 @@
 use std::sync::Arc;
 
 use hadr_campaign::pool::Pool;
-use hadr_campaign::screen::{LEVELS, rankings, trajectory};
+use hadr_campaign::screen::{LEVELS, Step, rankings, trajectory};
 use hadr_campaign::summary::Summary;
 use hadr_campaign::sweep::{Axis, between};
 use hadr_core::model::Registry;
 use hadr_report::compare::page::Screened;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::model::{ConfigLayer, Disaster, Settings};
-use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use hadr_scenario::syntax::source::steps;
+use hadr_scenario::{Document, Override, Scenario, Vocabulary};
 
 use super::Failure;
 use super::campaign::{interrupt_flag, was_interrupted};
 use super::common::print_stderr;
 use super::compare::CompareArgs;
 use crate::compare::grid::{Grid, LoadedDesign};
-use crate::files::Disk;
-use crate::load::{apply_disaster, design_overrides, read_first_meaning, read_scenario};
+use crate::load::{design_overrides, read_loaded, read_scenario_with};
+
+// TEMP: callers use `numeric_axes`, which then takes this name.
+pub(super) fn parameters(
+    design: (&str, &[String]),
+    with_sets: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
+    context: (&Registry, &Vocabulary),
+) -> Result<Vec<Axis>, Failure> {
+    let with_overrides =
+        |sets: &[Override]| with_sets(&Vec::from_iter(sets.iter().map(Override::to_string)));
+    numeric_axes(design, &with_overrides, context)
+}
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
 /// invalid, such as more replicas than servers, are excluded. `with_overrides` loads the design
 /// with further overrides.
-pub(super) fn parameters(
+pub(super) fn numeric_axes(
     (file, sets): (&str, &[String]),
-    with_overrides: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
+    with_overrides: &dyn Fn(&[Override]) -> Result<Scenario, Failure>,
     (registry, vocabulary): (&Registry, &Vocabulary),
 ) -> Result<Vec<Axis>, Failure> {
     let shared = Arc::new(registry.clone());
-    let is_valid = |set: String| {
+    let is_valid = |set: Override| {
         let open = |design| Session::open(Arc::new(design), shared.clone(), 0, Watch::default());
         with_overrides(&[set]).is_ok_and(|design| open(design).is_ok())
     };
     let mut parameters: Vec<Axis> = Vec::new();
-    let sets = design_overrides(sets);
-    let loaded = load(file, &sets, &Disk, vocabulary);
-    let loaded = loaded.map_err(|error| Failure::BadInput(error.to_string()))?;
+    let loaded = read_loaded(file, &Override::all_written(&design_overrides(sets)), vocabulary)?;
     // A role or process override takes precedence over the cluster-wide value, so vary the
     // override.
     let Settings { families, overrides, .. } = match loaded.document {
@@ -61,12 +70,28 @@ pub(super) fn parameters(
         }
         for path in scopes.iter().map(|scope| format!("{scope}.{}", key.name())) {
             if parameters.iter().all(|other| other.path != path) {
-                let valid = values.iter().filter(|value| is_valid(format!("{path}={value}")));
+                let valid = values.iter().filter(|value| is_valid(setting_at(&path, value)));
                 parameters.extend(at_levels(path.clone(), &valid.collect::<Vec<_>>()));
             }
         }
     }
     Ok(parameters)
+}
+
+/// The overrides of one point of a trajectory.
+pub(super) fn overrides(step: &Step, parameters: &[Axis]) -> Vec<Override> {
+    let chosen = parameters.iter().zip(&step.levels);
+    chosen.map(|(axis, level)| setting_at(&axis.path, &axis.values[*level])).collect()
+}
+
+/// Sets a parameter to a plain number, or to one with a unit.
+fn setting_at(path: &str, value: &str) -> Override {
+    let path = steps(path);
+    let path = Vec::from_iter(path.iter().map(String::as_str));
+    match value.parse::<i64>() {
+        Ok(number) => Override::new(&path, number),
+        Err(_) => Override::new(&path, value),
+    }
 }
 
 fn at_levels(path: String, values: &[&String]) -> Option<Axis> {
@@ -116,22 +141,20 @@ fn screen_design(
     registry: &Registry,
 ) -> Result<Option<Screened>, Failure> {
     let (vocabulary, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
-    let with_overrides = |sets: &[String]| {
-        let mut all =
-            if disaster.is_some() { design_overrides(&design.sets) } else { design.sets.clone() };
-        all.extend_from_slice(sets);
-        let first = || read_first_meaning(&design.file, &all, &vocabulary);
-        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &all, &vocabulary)?);
-        let combined =
-            disaster.map(|disaster| apply_disaster(&design, disaster, &vocabulary, first));
+    let own_sets =
+        if disaster.is_some() { design_overrides(&design.sets) } else { design.sets.clone() };
+    let with_overrides = |sets: &[Override]| {
+        let all = [&Override::all_written(&own_sets), sets].concat();
+        let design = Arc::unwrap_or_clone(read_scenario_with(&design.file, &all, &vocabulary)?);
+        let combined = disaster.map(|disaster| design.with_disaster(disaster, &vocabulary));
         combined.unwrap_or(Ok(design)).map_err(Failure::BadInput)
     };
     let parameters =
-        parameters((&design.file, &design.sets), &with_overrides, (registry, &vocabulary))?;
+        numeric_axes((&design.file, &design.sets), &with_overrides, (registry, &vocabulary))?;
     let mut runs = Vec::new();
     for nth in 0..args.screen.filter(|_| !parameters.is_empty()).unwrap_or_default() {
         for step in trajectory(parameters.len(), args.seed + nth) {
-            runs.push((Arc::new(with_overrides(&step.sets(&parameters))?), args.seed + nth));
+            runs.push((Arc::new(with_overrides(&overrides(&step, &parameters))?), args.seed + nth));
         }
     }
     let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &interrupt_flag() };

@@ -12,7 +12,7 @@ use hadr_scenario::definition::format::ROOT;
 use hadr_scenario::syntax::diagnostic::{nearest, shortened};
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, read_text};
-use hadr_scenario::{Diagnostic, FirstMeaning, Request, Vocabulary};
+use hadr_scenario::{Diagnostic, Request, Vocabulary};
 
 use super::common::{SetArgs, print};
 use super::{Failure, Outcome, preflight};
@@ -131,8 +131,6 @@ fn resolved(request: Request<'_>, is_public: bool, registry: &Registry) -> Resul
         Err(error) => return Err(fail(error)),
     };
     preflight::check_removals(request, &reading, registry)?;
-    preflight::print_warnings(request.path, &reading);
-    let reader = &FirstMeaning::of(&Disk);
-    let request = if reading.has_first_meaning { Request { reader, ..request } } else { request };
+    preflight::print_warnings(&reading);
     request.resolved_toml(is_public).map_err(fail)
 }

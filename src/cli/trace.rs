@@ -155,7 +155,7 @@ fn with_critical_path(name: &str, record: &Record) -> Result<usize, Failure> {
 
 pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let file = &args.which.scenario;
-    let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
+    let stored = if file.ends_with(".json") { replay::stored_run(file, &registry)? } else { None };
     if stored.is_some() && args.which.has_flags() {
         let message = "a saved run cannot be modified; pass its scenario file to change the seed \
                        or settings";

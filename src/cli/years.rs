@@ -16,7 +16,7 @@ use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
-use hadr_scenario::{Scenario, Vocabulary, serialize};
+use hadr_scenario::{Override, Scenario, Vocabulary, serialize};
 use hadr_systems::notes::Notes;
 
 use super::campaign::{interrupt_flag, progress_bar};
@@ -139,7 +139,8 @@ impl YearsArgs {
         };
         let repeat = |run: &EpisodeRun| {
             let under = self.out.join(disaster(run).0);
-            let horizon = format!("run.horizon={}s", horizon(design, &run.episode));
+            let horizon = format!("{}s", horizon(design, &run.episode));
+            let horizon = Override::new(&["run", "horizon"], horizon);
             let line = self.command("run").option("--under", under.display());
             line.option("--set", horizon).option("--seed", run.seed).quoted()
         };

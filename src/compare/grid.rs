@@ -16,10 +16,7 @@ use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
 use super::spec::CompareSpec;
 use crate::Error;
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::load::{
-    design_overrides, has_faults, needs_first_meaning, read, read_design_or_disaster,
-    read_first_meaning, read_scenario,
-};
+use crate::load::{design_overrides, has_faults, read, read_design_or_disaster, read_scenario};
 use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
@@ -54,29 +51,6 @@ impl LoadedDesign {
     /// The command that reproduces a run, without the seed.
     pub(crate) fn command(&self, under: Option<&str>) -> String {
         run_command(&self.scenario, &self.file, under, &self.sets)
-    }
-}
-
-/// Replaces each design whose name meant another in the first release, if the disasters need that
-/// one. A design is replaced whole, so that its recovery times, price and latency belong together.
-fn restore_first_meanings<'a>(
-    designs: &mut [LoadedDesign],
-    disasters: impl Iterator<Item = &'a Disaster> + Clone,
-    vocabulary: &Vocabulary,
-) {
-    let compared = Vec::from_iter(designs.iter().map(|design| design.scenario.hash));
-    for design in designs {
-        if let Some(first) = read_first_meaning(&design.file, &design.sets, vocabulary)
-            && !compared.contains(&first.hash)
-            && needs_first_meaning(&design.scenario, &first, disasters.clone(), vocabulary)
-        {
-            let Scenario { name, objectives, .. } = design.scenario.clone();
-            design.scenario = Scenario { name, objectives, ..first };
-            // A command that repeats one run may have a disaster that applies to both designs.
-            if design.file == "builtin/architectures/hms/hms-on-kudu.toml" {
-                design.file = "builtin/architectures/hms/hms-autocommit.toml".to_string();
-            }
-        }
     }
 }
 
@@ -121,7 +95,6 @@ impl Grid {
             let message = "no design to compare: at least one file needs a [topology]";
             return Err(Error::InvalidInput(message.to_string()));
         }
-        restore_first_meanings(&mut designs, disasters.iter().map(|(it, _)| it), &vocabulary);
         designs.iter_mut().for_each(|design| spec.mode.apply(&mut design.scenario));
         check_outage_thresholds(&spec.fail_if_worse, &designs)?;
         let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
@@ -187,11 +160,12 @@ impl Grid {
         {
             add(design, (NO_DISASTER, None), Ok(design.scenario.clone()));
             // Fault overrides did not apply to a design without faults.
-            let sets =
-                match is_architecture(&design) && !designs.iter().all(|it| is_architecture(&it)) {
-                    true => design_overrides(&design.sets),
-                    false => design.sets.clone(),
-                };
+            let sets = match is_architecture(&design)
+                && !designs.iter().all(|other| is_architecture(&other))
+            {
+                true => design_overrides(&design.sets),
+                false => design.sets.clone(),
+            };
             commands.push(run_command(&design.scenario, &design.file, None, &sets));
         }
         let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();

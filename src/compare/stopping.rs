@@ -18,7 +18,7 @@ const FIELD: &str = "stopping_rule";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Stopping {
-    /// The rule of release 0.1.0, whose manifests name none.
+    /// Every cell runs as often as the least precise one. Only a stored manifest selects this.
     AllCells,
     #[default]
     PerCell,
@@ -26,8 +26,7 @@ pub(crate) enum Stopping {
 
 impl Stopping {
     pub(crate) fn of_manifest(file: &str, manifest: &Value) -> Result<Stopping, Error> {
-        let Some(name) = manifest.get(FIELD) else { return Ok(Stopping::AllCells) };
-        Stopping::deserialize(name).map_err(|_| {
+        Stopping::deserialize(&manifest[FIELD]).map_err(|_| {
             Error::InvalidInput(format!(
                 "{file}: field \"{FIELD}\" must be \"per-cell\" or \"all-cells\"; replay the file \
                  with the version of hadr that wrote it"

@@ -1,4 +1,4 @@
-//! Recognises the files that hadr wrote, in this or an earlier release, by a stamp or a signature.
+//! Recognises the files that hadr wrote, by a stamp or a signature.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -88,7 +88,7 @@ impl Content {
     pub(crate) fn gives_way_to(self, output: Kind) -> bool {
         match self {
             Content::Nothing => true,
-            // Until stamps told them apart, a trace in SVG had the signature of a plot.
+            // Without a stamp, a trace in SVG has the signature of a plot.
             Content::Own(kind) => kind == output || (kind, output) == (Kind::Plot, Kind::Trace),
             Content::Foreign => false,
         }

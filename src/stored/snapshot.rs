@@ -9,14 +9,13 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use hadr_report::command_line::flag_values;
+use hadr_scenario::Vocabulary;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::resolve::resolve;
 use hadr_scenario::syntax::source::{parse_file_override, read_text};
-use hadr_scenario::{FirstMeaning, Vocabulary, first_meaning_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::first_release;
 use crate::files::Disk;
 use crate::load::ASSUMPTIONS_BYTES_MAX;
 use crate::{Error, builtin};
@@ -29,9 +28,13 @@ pub(crate) struct Snapshot {
     /// The files of a comparison in order, with its families expanded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) compared: Vec<String>,
-    /// The location of a result of release 0.1.0, which has no `sources`.
+    /// Whether the result only names its input files. They are then read from disk, and its hashes
+    /// of them include their secrets.
+    #[serde(default, skip_serializing)]
+    pub(crate) lacks_copies: bool,
+    /// Where the result is stored, if it lacks copies.
     #[serde(skip)]
-    first_release_file: Option<PathBuf>,
+    location: Option<PathBuf>,
 }
 
 thread_local! {
@@ -59,13 +62,6 @@ impl Snapshot {
             if let Ok(document) = resolve(path, &Disk, &mut redactor, vocabulary) {
                 files.insert(path.to_string(), document);
             }
-            let first = FirstMeaning::of(&Disk);
-            if resolve(path, &first, &mut Redactor::default(), vocabulary).is_ok()
-                && first.differs()
-                && let Ok(document) = resolve(path, &first, &mut redactor, vocabulary)
-            {
-                files.insert(first_meaning_name(path), document);
-            }
         }
         for path in ["--prices", "--hazards"].iter().flat_map(|flag| flag_values(command, flag)) {
             if let Ok(text) = read_text(&path, &Disk, ASSUMPTIONS_BYTES_MAX) {
@@ -77,23 +73,21 @@ impl Snapshot {
 
     /// Reads the snapshot of a result that was loaded from `file`.
     pub(crate) fn of(file: &str, stored: &Value) -> Result<Snapshot, Error> {
-        let Some(sources) = stored.get("sources") else {
-            let file = Path::new(file).canonicalize().unwrap_or_default();
-            return Ok(Snapshot { first_release_file: Some(file), ..Snapshot::default() });
-        };
-        // Parsing the text keeps numbers exactly as they were written.
-        serde_json::from_str(&sources.to_string()).map_err(|_| {
+        let snapshot = Snapshot::parse(&stored["sources"]).ok_or_else(|| {
             let reason = "field \"sources\" is damaged; restore the file or repeat its command";
             Error::InvalidInput(format!("{file}: {reason}"))
-        })
+        })?;
+        let location = Path::new(file).canonicalize().ok().filter(|_| snapshot.lacks_copies);
+        Ok(Snapshot { location, ..snapshot })
+    }
+
+    pub(super) fn parse(sources: &Value) -> Option<Snapshot> {
+        // Parsing the text keeps numbers exactly as they were written.
+        serde_json::from_str(&sources.to_string()).ok()
     }
 
     pub(crate) fn to_json(&self) -> Value {
         serde_json::to_value(self).expect("all keys are strings")
-    }
-
-    pub(crate) const fn is_first_release(&self) -> bool {
-        self.first_release_file.is_some()
     }
 
     /// Runs `action`, during which this thread reads input files from the snapshot.
@@ -114,8 +108,8 @@ impl Snapshot {
     }
 
     pub(crate) fn read(&self, path: &str) -> Option<String> {
-        if self.is_first_release() {
-            return first_release::read(path).map(str::to_string);
+        if self.lacks_copies {
+            return hadr_migrate::builtin::read(path).map(str::to_string);
         }
         let file = self.files.get(path)?;
         Some(file.as_str().map_or_else(|| file.to_string(), str::to_string))
@@ -123,16 +117,14 @@ impl Snapshot {
 
     /// Finds a file that is not stored: in the working directory, or else above the stored result.
     pub(crate) fn locate(&self, path: &str) -> PathBuf {
-        let above = self.first_release_file.iter().flat_map(|file| file.ancestors().skip(1));
+        let above = self.location.iter().flat_map(|file| file.ancestors().skip(1));
         let mut places = [Path::new("")].into_iter().chain(above).map(|folder| folder.join(path));
         places.find(|place| place.exists()).unwrap_or_else(|| path.into())
     }
 
     /// Expands the arguments of `hadr compare` as they were expanded when the result was stored.
     pub(crate) fn expand_families(&self, arguments: &[String]) -> Vec<String> {
-        if self.is_first_release() {
-            builtin::expand_families(&first_release::expand_families(arguments))
-        } else if self.compared.is_empty() {
+        if self.compared.is_empty() {
             builtin::expand_families(arguments)
         } else {
             self.compared.clone()

@@ -1,7 +1,6 @@
 //! Tests the Metastore on Kudu and HBase.
 
 use crate::cli::Folder;
-use crate::show::shown;
 use crate::test_support::Case;
 
 const STORES: [&str; 2] = ["kudu", "hbase"];
@@ -71,11 +70,9 @@ fn unsupported_settings_are_rejected_at_their_line() {
     ];
     let folder = Folder::new();
     for store in STORES {
-        // A copy, because the name hms-on-kudu falls back to a design with a database.
-        let design = format!("builtin/architectures/hms/hms-on-{store}.toml --resolved");
-        folder.file("design.toml", &shown(&folder, &design));
+        let design = format!("builtin/architectures/hms/hms-on-{store}.toml");
         for (toml, message) in mistakes {
-            folder.file("a.toml", &format!("include = 'design.toml'\n{toml}"));
+            folder.file("a.toml", &format!("include = '{design}'\n{toml}"));
             let (status, text) = folder.run("run a.toml");
             assert!(status == 2 && text.contains("a.toml:3:") && text.contains(message), "{text}");
         }

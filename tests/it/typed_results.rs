@@ -43,14 +43,14 @@ fn timeline_events_keep_their_fields() {
     assert!(record.active_at_end.contains(&event.process));
     let message = CAUGHT_UP_EVENT.render(event.fields, |_| String::new());
     assert!(record.timeline.iter().any(|line| line.at == event.at && line.what == message));
-    assert_eq!(record.evidence.faults_misfired, Some(false));
+    assert!(!record.evidence.faults_misfired);
 }
 
 #[test]
 fn late_fault_is_recorded_as_a_misfire() {
     let record =
         cached_run(&["fault=[{kind='kill',target='nn1',at='1h',until='never'}]", "run.horizon=1m"]);
-    assert_eq!(record.evidence.faults_misfired, Some(true));
+    assert!(record.evidence.faults_misfired);
 }
 
 #[test]

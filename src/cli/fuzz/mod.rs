@@ -116,7 +116,7 @@ pub(super) struct FuzzArgs {
     /// One schedule per cause is minimized. Unless a bug is injected, a sample of the
     /// violating runs is also saved, without minimizing, in unshrunk/.
     #[arg(long, help_heading = "Search")]
-    keep_going: bool,
+    pub(super) keep_going: bool,
 
     /// File of accepted findings: known failures that are counted but do not fail the campaign
     #[arg(long, value_name = "FILE", conflicts_with = "score", help_heading = "Search")]

@@ -8,7 +8,6 @@ use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
 use hadr_report::ci::{TestResult, file_result};
-use hadr_report::command_line::{flag_values, unquoted};
 use hadr_report::run::json::hex;
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_text::plural;
@@ -21,14 +20,13 @@ use crate::fuzz::target::{FuzzTarget, TargetSpec};
 
 pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcome {
     let reproduce = args.reproduce();
-    let words = unquoted(&reproduce).unwrap_or_default();
     let file = args.scenario.clone();
-    let count = header["pieces"].as_u64().unwrap_or_else(|| first_release_batches(&reproduce));
+    let count = header["pieces"].as_u64().unwrap_or_default();
     let batches = args.parts.merged_pieces::<BatchSummary>(count);
     let mut total = FuzzReport::default();
     for batch in args.ci.report_on_error(batches, &file, reproduce.clone())? {
         total.add(&batch, Vec::new());
-        if !total.violating.is_empty() && !words.iter().any(|word| word == "--keep-going") {
+        if !total.violating.is_empty() && !args.keep_going {
             break;
         }
     }
@@ -75,17 +73,6 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
     }
     args.ci.report(&results)?;
     if status == 0 { Ok(()) } else { Err(Failure::Status(status)) }
-}
-
-/// The number of batches in release 0.1.0, whose shards do not record it.
-fn first_release_batches(command: &str) -> u64 {
-    let number = |flag| flag_values(command, flag).pop().and_then(|text| text.parse::<u64>().ok());
-    match flag_values(command, "--sweep").pop().as_deref() {
-        Some("single") => 1,
-        Some("pairs") => 17,
-        Some(_) => 145,
-        None => number("--runs").unwrap_or(1).div_ceil(number("--batch-size").unwrap_or(65_536)),
-    }
 }
 
 fn inconclusive_reason(

@@ -10,10 +10,10 @@ use clap::{Args, Parser};
 use hadr_campaign::fuzz::VERSION;
 use hadr_core::model::Registry;
 use hadr_report::command_line::{CommandLine, unquoted};
-use hadr_report::shard::{Shard, read};
+use hadr_report::shard::Shard;
 use hadr_report::versions::Versions;
+use hadr_scenario::Vocabulary;
 use hadr_scenario::syntax::plain_text::printable;
-use hadr_scenario::{FileReader, Vocabulary};
 use serde_json::{Value, json};
 
 use super::ci::CiArgs;
@@ -23,6 +23,7 @@ use super::{Cli, Command, Failure, Outcome, dispatch, outputs};
 use crate::checkpoint::input_hash;
 use crate::files::Disk;
 use crate::mode::Mode;
+use crate::stored::read_shard;
 use crate::stored::snapshot::Snapshot;
 
 /// The maximum number of missing shards listed in an error.
@@ -64,16 +65,12 @@ fn stored_command(header: &Value) -> Option<Command> {
     Cli::try_parse_from(words).ok().map(|cli| cli.command)
 }
 
-/// Returns a shard header with current flag names, so that headers that differ only by an alias
-/// compare equal. Of the commands that write shards, only `fuzz` has aliases.
-fn normalized(header: &Value) -> Value {
-    let mut header = Value::Object(header.as_object().cloned().unwrap_or_default());
+/// The part of a shard header that all shards of a campaign must share.
+fn identity(header: &Value) -> Value {
+    let mut fields = header.as_object().cloned().unwrap_or_default();
     // The input hashes cover everything in these files that affects a run.
-    header["sources"] = header.get("sources").is_some().into();
-    if let Some(Command::Fuzz(args)) = stored_command(&header) {
-        header["command"] = args.reproduce().into();
-    }
-    header
+    fields.insert("sources".into(), header["sources"]["lacks_copies"].clone());
+    Value::Object(fields)
 }
 
 /// Names what differs between the headers of two shards.
@@ -81,7 +78,7 @@ fn differences(one: &Shard, other: &Shard) -> String {
     let [left, right] = [one, other].map(|shard| Versions::of(&shard.asked));
     let versions = left.differences(&right).into_iter();
     let mut all = Vec::from_iter(versions.map(|(name, [a, b])| format!("{name}: {a} and {b}")));
-    let [left, right] = [one, other].map(|shard| normalized(&shard.asked));
+    let [left, right] = [one, other].map(|shard| identity(&shard.asked));
     let fields = [("command", "commands"), ("inputs", "input files"), ("sources", "releases")];
     let differing = fields.into_iter().filter(|(field, _)| left[field] != right[field]);
     all.extend(differing.map(|(_, name)| format!("different {name}")));
@@ -90,22 +87,18 @@ fn differences(one: &Shard, other: &Shard) -> String {
 }
 
 /// Reads and validates all shards of one campaign. Returns them in order, with their paths.
-fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
+fn gather(paths: &[PathBuf], vocabulary: &Vocabulary) -> Result<Vec<(String, Shard)>, Failure> {
     let mut shards = Vec::new();
     for path in paths {
-        let path = path.display();
-        let bad = |reason: String| Failure::BadInput(format!("{path}: {reason}"));
-        let text = Disk.read(&path.to_string()).map_err(bad)?;
-        shards.push((
-            path.to_string(),
-            read(String::from_utf8_lossy(&text).into_owned()).map_err(bad)?,
-        ));
+        let path = path.display().to_string();
+        let shard = read_shard(&path, vocabulary)?;
+        shards.push((path, shard));
     }
     shards.sort_by_key(|(_, shard)| shard.part);
     let (first, Shard { asked: header, part, .. }) = &shards[0];
-    let expected = normalized(header);
+    let expected = identity(header);
     for (path, shard) in &shards {
-        let is_same_campaign = shard.asked == *header || normalized(&shard.asked) == expected;
+        let is_same_campaign = identity(&shard.asked) == expected;
         if !is_same_campaign || shard.part.of != part.of {
             let differences = differences(shard, &shards[0].1);
             return Err(Failure::BadInput(format!(
@@ -134,8 +127,8 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
 
 pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let file = args.shards[0].to_string_lossy();
-    let shards =
-        args.ci.report_on_error(gather(&args.shards), &file, CommandLine::new("merge").quoted())?;
+    let shards = gather(&args.shards, &Vocabulary::of(&registry));
+    let shards = args.ci.report_on_error(shards, &file, CommandLine::new("merge").quoted())?;
     let (first, Shard { asked: stored, .. }) = &shards[0];
     let unknown = Failure::BadInput(format!(
         "{first}: line 1: this version of hadr cannot merge the stored command"
@@ -158,7 +151,7 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let (header, mut snapshot) = (stored.clone(), Snapshot::of(first, stored)?);
     snapshot.files.retain(|path, _| Some(path) != folder.prices.as_ref());
     let (versions, is_fuzz) = (Versions::of(&header), matches!(command, Command::Fuzz(_)));
-    let is_other_release = snapshot.is_first_release()
+    let is_other_release = snapshot.lacks_copies
         || versions != Versions::current(&registry)
         || is_fuzz && header["inputs"][1] != VERSION;
     if is_other_release {
@@ -219,7 +212,7 @@ fn merge_other_release(command: Command, header: &Value, registry: Registry) -> 
     if let Command::Fuzz(args) = &command {
         return counts::run(args, header, registry);
     }
-    if Snapshot::applied().is_first_release() {
+    if Snapshot::applied().lacks_copies {
         outputs::prepare(&command, &registry)?;
         let is_original = |hashes: Vec<u64>| header["inputs"] == json!(hashes);
         if let Command::Compare(args) = &command {

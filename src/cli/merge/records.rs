@@ -1,4 +1,4 @@
-//! Merges a comparison or sweep of release 0.1.0 whose scenario files have changed or are missing.
+//! Merges a comparison or sweep that has no copies of its changed or missing scenario files.
 //!
 //! Its shards hold every run, but not the objectives, frequencies or topologies. The result
 //! therefore has statistics but no verdict, annual figures or costs.
@@ -89,7 +89,7 @@ pub(super) fn sweep(args: &SweepArgs, registry: &Registry) -> Outcome {
     Err(Failure::Status(3))
 }
 
-/// Release 0.1.0 had no sparse mode.
+/// Shards without copies of their files are always exact.
 fn modes(comparison: &Comparison) -> Vec<Option<String>> {
     vec![Some(Mode::Exact.name()); comparison.plan.cells.len()]
 }

@@ -35,7 +35,7 @@ pub(super) fn print_causes(
         causes.push(format!("{name}: stored version {before}, now {now}"));
     }
     if stored.get("scenario_hash").or(stored.get("cells")).is_none() {
-        causes.push("hadr 0.1.0 did not store the scenario, so its files may have changed".into());
+        causes.push("the result has no copy of its scenario, whose files may have changed".into());
     }
     if causes.is_empty() {
         print_stderr(

@@ -17,7 +17,7 @@ use hadr_report::compare::text::run_range;
 use hadr_report::run::history;
 use hadr_report::run::json::hex;
 use hadr_runner::{Session, Watch, Watched};
-use hadr_scenario::FileReader;
+use hadr_scenario::{FileReader, Vocabulary};
 use serde_json::Value;
 
 use super::campaign::Terminal;
@@ -26,9 +26,10 @@ use super::common::{print, print_stderr};
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
 use crate::compare::driver::Driver;
 use crate::compare::stopping::Stopping;
-use crate::files::{Disk, read_json};
+use crate::files::Disk;
 use crate::mode::Mode;
 use crate::run_spec::RunSpec;
+use crate::stored::read_result;
 use crate::stored::snapshot::Snapshot;
 
 /// Rerun a saved run, comparison, sweep or fuzzing finding and check the result
@@ -88,8 +89,8 @@ fn stored_as(file: &str, stored: &Value, which: RunSpec) -> Result<Stored, Failu
 }
 
 /// Reads a run saved by `hadr run --out`. Returns `None` for other JSON, such as a scenario.
-pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
-    let stored = read_json(file)?;
+pub(super) fn stored_run(file: &str, registry: &Registry) -> Result<Option<Stored>, Failure> {
+    let stored = read_result(file, &Vocabulary::of(registry))?;
     match (stored["schema"].as_str() == Some("hadr.run/1")).then(|| command(file, &stored)) {
         Some(Ok(Command::Run(saved))) => stored_as(file, &stored, saved.which.spec()).map(Some),
         Some(Err(failure)) => Err(failure),
@@ -129,10 +130,20 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
                       status for a run.json or manifest.json";
         return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
-    let stored = read_json(file)?;
+    let stored = read_result(file, &Vocabulary::of(&registry))?;
+    let command = command(file, &stored)?;
+    let schema = stored["schema"].as_str();
+    let unexpected = || {
+        let expected = "expected schema hadr.run/1 or hadr.manifest/1";
+        Failure::BadInput(format!("{file}: {expected}, found {}", schema.unwrap_or("none")))
+    };
+    // Other results, such as plans, have a command but no sources.
+    if !matches!(schema, Some("hadr.run/1" | "hadr.manifest/1")) {
+        return Err(unexpected());
+    }
     let snapshot = Snapshot::of(file, &stored)?;
     changes::note_edited_files(&snapshot, &registry);
-    match (stored["schema"].as_str(), command(file, &stored)?) {
+    match (schema, command) {
         (Some("hadr.run/1"), Command::Run(saved)) => {
             replay_run(file, &stored, saved.which.spec(), registry)
         }
@@ -148,11 +159,7 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
             let comparison = snapshot.apply(|| saved.simulate_again(&registry))?;
             verify_campaign(&stored, &comparison, ["combination", "combinations"], &registry)
         }
-        (schema, _) => {
-            let found = schema.unwrap_or("none");
-            let expected = "expected schema hadr.run/1 or hadr.manifest/1";
-            Err(Failure::BadInput(format!("{file}: {expected}, found {found}")))
-        }
+        _ => Err(unexpected()),
     }
 }
 

@@ -138,7 +138,6 @@ fn rejects_both_spellings_in_one_table() {
 #[test]
 fn errors_use_standard_names() {
     for (set, name) in [
-        ("run.noticable=1s", "\"outage_threshold\"?"),
         ("run.outage_treshold=1s", "\"outage_threshold\"?"),
         ("fault.0.kind=isolat", "\"isolate\"?"),
         ("fault.0.times=2", "`network-partition`"),
@@ -191,25 +190,22 @@ fn import_accepts_both_spellings_and_writes_the_new_one() {
 }
 
 #[test]
-fn schema_marks_old_names_as_deprecated() {
+fn schema_has_only_standard_names() {
     let root: Value = serde_json::from_str(&schema(&vocabulary())).unwrap();
     for path in [
         "/<plants|inject_bugs>",
         "/config/properties/hdfs/properties/hadr.datanode.<stands-for|nodes-per-process>",
     ] {
-        let flags = spellings(path)
-            .map(|path| root["properties"].pointer(&path).unwrap()["deprecated"].as_bool());
-        assert_eq!(flags, [Some(true), None]);
+        let is_listed = spellings(path).map(|path| root["properties"].pointer(&path).is_some());
+        assert_eq!(is_listed, [false, true], "{path}");
     }
     let kind = &root["properties"]["fault"]["items"]["properties"]["kind"];
     let valid = kind["enum"].as_array().unwrap();
-    assert!(valid.contains(&json!("silence")) && valid.contains(&json!("isolate")));
-    assert_eq!(kind["anyOf"][1]["const"], "silence");
-    assert_eq!(kind["anyOf"][1]["deprecated"], true);
+    assert!(!valid.contains(&json!("silence")) && valid.contains(&json!("isolate")));
 }
 
 #[test]
-fn old_names_are_registered_and_new_names_hide_nothing() {
+fn standard_names_are_registered_and_old_names_hide_nothing() {
     let vocabulary = Vocabulary::of(&Registry::builtin());
     let keys = vocabulary.sections.iter().flat_map(|section| section.keys);
     let profiles = vocabulary.sections.iter().flat_map(|section| section.profiles);
@@ -221,7 +217,7 @@ fn old_names_are_registered_and_new_names_hide_nothing() {
         ("profiles", profiles.map(|profile| profile.0).collect()),
     ] {
         for alias in ALIASES.iter().filter(|alias| alias.topic == topic) {
-            assert!(names.contains(&alias.old) && !names.contains(&alias.new), "{alias:?}");
+            assert!(names.contains(&alias.new) && !names.contains(&alias.old), "{alias:?}");
         }
     }
 }

@@ -14,23 +14,6 @@ const PAGES: &str = concat!(
     include_str!("../../../docs/reference/fuzzing.md"),
 );
 
-/// The documented spelling of a name. `ROOT` and `KINDS` hold the original spellings.
-fn standard_name(name: &str) -> &str {
-    match name {
-        "plants" => "inject_bugs",
-        "noticeable" => "outage_threshold",
-        "mark" => "tracepoint",
-        "note" => "event",
-        "moments" => "events",
-        "give_up" => "target_timeout",
-        "cut" => "network-partition",
-        "silence" => "isolate",
-        "disk-lie" => "disk-fake-sync",
-        "typo" => "misconfigure",
-        _ => name,
-    }
-}
-
 fn fields(shape: &Shape, into: &mut Vec<&'static str>) {
     match shape {
         Shape::Table(table) => table.iter().for_each(|field| of_field(field, into)),
@@ -57,7 +40,7 @@ fn of_field(field: &Field, into: &mut Vec<&'static str>) {
 fn every_field_and_kind_is_described() {
     let mut names = Vec::new();
     ROOT.iter().for_each(|field| of_field(field, &mut names));
-    for name in names.iter().chain(KINDS).copied().map(standard_name) {
+    for name in names.iter().chain(KINDS).copied() {
         let inline = [format!("`{name}`"), format!("`{name} ="), format!("{name} = ")];
         let topology_tables = [format!("[[topology.{name}]]"), format!("[topology.{name}]")];
         let network_tables = [format!("[network.{name}]"), format!("[[network.{name}]]")];

@@ -1,6 +1,7 @@
-//! The results of a run for which the released types have no field.
+//! What a run measured besides its outages and losses, and what it left untested.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use serde::{Deserialize, Serialize};
@@ -8,10 +9,9 @@ use serde::{Deserialize, Serialize};
 use crate::repair::Repairs;
 use crate::service_level::ServiceLevel;
 
-/// Empty in runs that an earlier release stored.
+/// The part of a record that its verdict and its assessment rest on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Evidence {
     /// Added after the run, from repeats that are stored separately.
     #[serde(skip)]
@@ -19,19 +19,19 @@ pub struct Evidence {
     /// By service.
     pub services: BTreeMap<String, ServiceLevel>,
     /// The resources whose holder answered a read after the warm-up.
-    pub read_resources: Option<BTreeSet<String>>,
+    pub read_resources: BTreeSet<String>,
     /// The delayed consequences of lasting faults that were still to come when the run ended.
     pub pending: Vec<String>,
     /// The `run.horizon` that would include all of `pending`.
     pub horizon_needed: Option<SimDuration>,
     /// The data that existed before the run and was destroyed during it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub destroyed: Vec<DestroyedCount>,
+    pub destroyed: Vec<DestroyedData>,
     /// Whether the faults came too early or too late to show their effect, or were only commands
     /// that failed.
-    pub faults_misfired: Option<bool>,
+    pub faults_misfired: bool,
     /// The kind of each recovery phase of the run, by name. Protocol steps are omitted.
-    pub phase_kinds: Option<BTreeMap<String, TracedPhase>>,
+    pub phase_kinds: BTreeMap<String, TracedPhase>,
     /// `None` unless the workload runs batch jobs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub jobs: Option<JobTotals>,
@@ -74,7 +74,6 @@ pub enum TracedPhase {
 /// What the faults of a run did to its batch jobs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct JobTotals {
     pub lost: u64,
     pub run_twice: u64,
@@ -85,26 +84,55 @@ pub struct JobTotals {
     pub redone_time: SimDuration,
 }
 
-/// The stored form of the runner's `DestroyedData`, which documents the fields.
+/// Data that existed before the run and has no copy left on any disk, in any backup or at any site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DestroyedCount {
+pub struct DestroyedData {
+    /// The system and its group, such as `hdfs/ns1`.
     pub store: String,
+    /// What is counted, such as `blocks` or `tablets`.
     pub unit: String,
+    /// The number destroyed. Never zero.
     pub lost: u64,
+    /// The number that existed.
     pub total: u64,
+    /// Whether `lost` is an expected value rather than a count.
     pub is_estimate: bool,
+}
+
+impl DestroyedData {
+    /// The property that such a loss violates.
+    pub const PROPERTY: &str = "audit/existing-data-survives";
+}
+
+impl fmt::Display for DestroyedData {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let DestroyedData { store, unit, lost, total, is_estimate } = self;
+        let about = if *is_estimate { "about " } else { "" };
+        write!(
+            formatter,
+            "{store} lost {about}{lost} of {total} {unit} that existed before the run"
+        )?;
+        if lost < total {
+            // Three significant digits, however small the share is.
+            let scaled =
+                |digits| u128::from(*lost) * 100 * 10_u128.pow(digits) / u128::from(*total);
+            let digits = (1..20).find(|digits| 100 <= scaled(*digits)).unwrap_or(20);
+            let (percent, one, width) = (scaled(digits), 10_u128.pow(digits), digits as usize);
+            write!(formatter, " ({}.{:0width$} %)", percent / one, percent % one)?;
+        }
+        Ok(())
+    }
 }
 
 /// How far an asynchronous copy was behind, after the warm-up.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct MirrorLag {
     /// The process after which the copy is named: a job, a replica or the first worker of a mirror.
     pub mirror: String,
-    /// The role of that process. `None` in stored runs that measured only MirrorMaker.
-    pub role: Option<String>,
-    /// What one write is, such as `file`. Empty in those stored runs.
+    /// The role of that process.
+    pub role: String,
+    /// What one write is, such as `file`.
     pub unit: String,
     /// The longest time for which a write normally waits, such as the interval of a job.
     pub cycle: SimDuration,
@@ -140,18 +168,19 @@ impl MirrorLag {
         self.cycle.saturating_add(MirrorLag::MARGIN) < lag
     }
 
+    // TEMP: callers read the field `role`.
     pub fn role(&self) -> &str {
-        self.role.as_deref().unwrap_or("mirrormaker")
+        &self.role
     }
 
+    // TEMP: callers read the field `unit`.
     pub fn unit(&self) -> &str {
-        if self.unit.is_empty() { "record" } else { &self.unit }
+        &self.unit
     }
 }
 
 /// What a consumer group did with the records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Consumption {
     /// The first process of the group.
     pub consumer: String,

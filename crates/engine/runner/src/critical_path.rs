@@ -25,8 +25,7 @@ const RETRANSMIT_THRESHOLD: SimDuration = SimDuration::from_secs(1);
 /// becoming `STILL_FAILING`.
 const STILL_FAILING_MIN: SimDuration = SimDuration::from_secs(10);
 
-/// The tracepoints that end the phases of a site failover. The released `TracepointSpec` has no
-/// field for the kind.
+/// The tracepoints that end the phases of a site failover, with the kind of each.
 const SITE_FAILOVER: [(Tracepoint, TracedPhase); 4] = [
     (Tracepoint::named("sites/answered"), TracedPhase::OnCall),
     (Tracepoint::named("sites/decided"), TracedPhase::Decision),

@@ -117,7 +117,7 @@ impl Session {
 
     /// Adds a violation, and extends the RPO of the affected services to before the run.
     pub(super) fn report_destroyed(&self, data: &DestroyedData, roles: &[&str], run: &mut Record) {
-        run.evidence.destroyed.push(data.to_count());
+        run.evidence.destroyed.push(data.clone());
         run.violations.push(Violation {
             property: DestroyedData::PROPERTY,
             at: run.ended_at,

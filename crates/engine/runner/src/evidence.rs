@@ -5,8 +5,8 @@ use hadr_measure::service_level::ServiceLevel;
 use crate::record::{Record, ServiceRecord};
 
 impl Record {
-    /// When the service was down or degraded. In a run that an earlier release stored, every slow
-    /// request counts as down.
+    /// When the service was down or degraded. If the run did not measure that, every slow request
+    /// counts as down.
     pub fn service_level(&self, service: &ServiceRecord) -> ServiceLevel {
         let measured = self.evidence.services.get(&service.name).cloned();
         measured.unwrap_or_else(|| ServiceLevel::of_outages(&service.measure))
@@ -34,8 +34,7 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use hadr_core::engine::time::{SimDuration, SimTime};
-    use hadr_measure::evidence::{DestroyedCount, Evidence, NamedEvent};
-    use serde_json::Value;
+    use hadr_measure::evidence::{DestroyedData, NamedEvent};
 
     use super::*;
     use crate::sample;
@@ -46,11 +45,11 @@ mod tests {
         let level = (service.name.clone(), record.service_level(service));
         let evidence = &mut record.evidence;
         evidence.services.extend([level]);
-        evidence.read_resources = Some(["hdfs/ns1".to_owned()].into());
+        evidence.read_resources = ["hdfs/ns1".to_owned()].into();
         evidence.pending.push("a ticket expires".to_owned());
         evidence.horizon_needed = Some(SimDuration::from_secs(9));
-        evidence.faults_misfired = Some(true);
-        evidence.destroyed.push(DestroyedCount {
+        evidence.faults_misfired = true;
+        evidence.destroyed.push(DestroyedData {
             store: "kudu".to_owned(),
             unit: "tablets".to_owned(),
             lost: 1,
@@ -74,14 +73,6 @@ mod tests {
         let stored: Record = serde_json::from_str(&text).unwrap();
         assert_eq!(stored, record);
         assert_eq!(stored.evidence.named_events.0, record.evidence.named_events.0);
-    }
-
-    #[test]
-    fn record_of_an_earlier_release_has_no_evidence() {
-        let mut stored = serde_json::to_value(with_evidence()).unwrap();
-        assert!(stored.as_object_mut().unwrap().remove("evidence").is_some());
-        let record: Record = serde_json::from_str(&Value::to_string(&stored)).unwrap();
-        assert_eq!(record.evidence, Evidence::default());
     }
 
     #[test]

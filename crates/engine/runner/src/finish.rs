@@ -128,14 +128,14 @@ impl Session {
             && record.had_no_impact()
         {
             record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
-            record.evidence.faults_misfired = Some(true);
+            record.evidence.faults_misfired = true;
         }
         for service in &mut record.services {
             let (phases, gaps) = by_service.remove(&service.name).unwrap_or_default();
             service.phases = phases;
             record.gaps.extend(gaps);
         }
-        record.evidence.phase_kinds = Some(phase_kinds(&record, &self.registry));
+        record.evidence.phase_kinds = phase_kinds(&record, &self.registry);
         Objectives::by(&self.scenario).apply_to(&mut record);
         record
     }
@@ -241,7 +241,8 @@ impl Session {
                 measure.loss = measure.loss.map(Loss::of_one_side);
             }
             let phases = Vec::new();
-            services.push(ServiceRecord { name: service.clone(), measure, phases });
+            let lacks_audit = super::harms::lacks_audit(service, &measure);
+            services.push(ServiceRecord { name: service.clone(), measure, phases, lacks_audit });
         }
         services.sort_by(|one, other| one.name.cmp(&other.name));
         let message_counts = self.world.message_counts();
@@ -284,7 +285,7 @@ impl Session {
             evidence: Default::default(),
         };
         let evidence = &mut record.evidence;
-        evidence.faults_misfired = Some(misfired);
+        evidence.faults_misfired = misfired;
         evidence.jobs = self.jobs;
         evidence.named_events = self.timeline.named_events(end);
         record

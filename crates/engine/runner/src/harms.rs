@@ -3,10 +3,10 @@
 use hadr_scenario::model::{Measure, Objective};
 
 use crate::log_audit::AUDITED;
-use crate::record::{Record, ResourceRecord, ServiceRecord};
+use crate::record::{Record, ResourceRecord, ServiceMeasure, ServiceRecord};
 
 /// The services that can lack an RPO of their own, each with the audited services that write to the
-/// same store. Those of [`AUDITED`] lack it in old stored runs, and in a model without a log.
+/// same store. Those of [`AUDITED`] lack it if the run has no log to audit.
 const UNAUDITED_WRITERS: [(&str, &[&str]); 8] = [
     ("etcd-shared", &["etcd-write"]),
     ("hdfs-shared", &["hdfs-meta-write", "hdfs-write"]),
@@ -18,9 +18,6 @@ const UNAUDITED_WRITERS: [(&str, &[&str]); 8] = [
     // Each job's submission is audited as a request of the other service.
     ("yarn-job", &["yarn-submit"]),
 ];
-
-/// Runs that an earlier release stored have no audit of these, nor has a mix of HBase claims.
-const FORMERLY_UNAUDITED: [&str; 3] = ["hbase-shared", "hive-insert", "hms-alter"];
 
 /// The services that return stored data, which may be out of date.
 const READERS: [&str; 16] = [
@@ -42,13 +39,17 @@ const READERS: [&str; 16] = [
     "zk-shared",
 ];
 
+/// See [`ServiceRecord::lacks_audit`]. A mix of HBase claims has no audit.
+pub(crate) fn lacks_audit(service: &str, measure: &ServiceMeasure) -> bool {
+    service == "hbase-shared" && 0 < measure.acked && measure.loss.is_none()
+}
+
 impl ServiceRecord {
     /// Whether the service writes data that no audit reads back. Its RPO and its lost and partial
     /// writes are then not measured, whereas a service that only reads has none.
     pub fn has_unaudited_writes(&self) -> bool {
-        let is_old = 0 < self.measure.acked && FORMERLY_UNAUDITED.contains(&self.name.as_str());
         let is_listed = UNAUDITED_WRITERS.iter().any(|(name, _)| *name == self.name);
-        self.measure.loss.is_none() && (is_old || is_listed)
+        self.measure.loss.is_none() && (self.lacks_audit || is_listed)
     }
 
     /// Whether the service of this name writes data that no run audits.
@@ -65,10 +66,9 @@ impl ServiceRecord {
 
 impl Record {
     /// Whether a holder of the resource answered any read. Otherwise a count of 0 stale reads is
-    /// no evidence. Assumed for runs that an earlier release stored.
+    /// no evidence.
     pub fn measures_stale_reads_of(&self, resource: &ResourceRecord) -> bool {
-        let read = self.evidence.read_resources.as_ref();
-        0 < resource.found.stale_reads || read.is_none_or(|all| all.contains(&resource.resource))
+        0 < resource.found.stale_reads || self.evidence.read_resources.contains(&resource.resource)
     }
 
     /// Whether the services read from a resource, and from every one that had two holders.

@@ -21,7 +21,7 @@ fn is_built_in(role: &RoleSpec) -> bool {
     roles.any(|known| known.name == role.name)
 }
 
-/// The released `RoleSpec` cannot gain a field, so this is how other programs mark a role.
+/// This is how the manual tells other programs to mark a role.
 fn declares_itself(role: &RoleSpec) -> bool {
     role.meaning.starts_with("hypothetical ")
 }

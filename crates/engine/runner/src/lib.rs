@@ -32,7 +32,6 @@ pub mod piped;
 mod properties;
 mod real_size;
 pub mod record;
-mod released_text;
 mod replication;
 pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]

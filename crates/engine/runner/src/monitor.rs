@@ -16,7 +16,6 @@ const DISK_FREE: Metric = Metric::gauge("", "node_filesystem_avail_bytes", "Free
 
 /// The values of one metric of one daemon.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Series {
     /// `instance`, `job`, `host` and any `group`.
     pub target: Vec<(&'static str, String)>,
@@ -42,7 +41,6 @@ impl Series {
 
 /// The metrics of a run. Scrape `n` is at `n * interval`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Monitored {
     pub interval: SimDuration,
     pub scrapes: u64,

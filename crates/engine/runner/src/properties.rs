@@ -3,7 +3,7 @@
 use hadr_oracle::{DIVERGENCE, PROPERTIES, Property};
 
 use crate::deliveries::CATCHES_UP;
-use crate::destroyed::DestroyedData;
+use crate::record::DestroyedData;
 
 /// The property of a run that panics or is aborted, or whose external program fails.
 pub const COMPLETION: &str = "model/runs-to-its-end";

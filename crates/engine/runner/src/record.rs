@@ -5,14 +5,13 @@ use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::EventName;
 use hadr_faults::Kind;
+pub use hadr_measure::evidence::DestroyedData;
 use hadr_measure::evidence::{Evidence, NamedEvent, TracedPhase};
 pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
 use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
 
-pub use super::destroyed::DestroyedData;
 pub use super::event_times::NTH_MAX;
-use super::released_text;
 
 /// A finished run.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -64,7 +63,6 @@ pub struct Record {
     #[serde(skip)]
     pub reached: Reached,
     /// The service levels, and what the run left untested.
-    #[serde(default)]
     pub evidence: Evidence,
 }
 
@@ -78,8 +76,7 @@ impl Record {
     ///
     /// Commands and supervisors may be mere setup, so they count only if there are no other faults.
     pub fn faults_were_ineffective(&self) -> bool {
-        let by_message = || self.gaps.iter().any(released_text::is_misfire);
-        if self.evidence.faults_misfired.unwrap_or_else(by_message) {
+        if self.evidence.faults_misfired {
             return true;
         }
         let failures: Vec<_> = self.faults.iter().filter(|fault| fault.is_failure()).collect();
@@ -158,6 +155,8 @@ pub struct ServiceRecord {
     /// The breakdown of the RTO along the critical path. Empty if there was no outage, it did not
     /// end, or it was [too long to trace](Self::lacks_phases).
     pub phases: Vec<Phase>,
+    /// Whether this run did not read back the service's writes, although other runs do.
+    pub lacks_audit: bool,
 }
 
 impl ServiceRecord {
@@ -278,10 +277,7 @@ impl Record {
 
     /// What the service waited for in one of the record's phases.
     pub fn phase_kind(&self, phase: &Phase) -> TracedPhase {
-        match &self.evidence.phase_kinds {
-            Some(kinds) => kinds.get(&phase.name).copied().unwrap_or(TracedPhase::Protocol),
-            None => released_text::phase_kind(&phase.name),
-        }
+        self.evidence.phase_kinds.get(&phase.name).copied().unwrap_or(TracedPhase::Protocol)
     }
 
     /// The occurrences of a model's event, in time order. Empty unless the run has a full timeline.

@@ -2,6 +2,7 @@
 
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_measure::evidence::{Evidence, TracedPhase};
 use hadr_oracle::sometimes::Reached;
 
 use crate::record::*;
@@ -96,10 +97,16 @@ pub fn record() -> Record {
             FaultRecord { at: None, kind: "cut".into(), target: "zk-leader".into(), until: None },
         ],
         services: vec![
-            ServiceRecord { name: "hdfs-meta-read".into(), measure: reads, phases: vec![] },
+            ServiceRecord {
+                name: "hdfs-meta-read".into(),
+                measure: reads,
+                phases: vec![],
+                lacks_audit: false,
+            },
             ServiceRecord {
                 name: "hdfs-meta-write".into(),
                 measure: writes,
+                lacks_audit: false,
                 phases: vec![
                     phase("detection", 1_003, &[("health check", 1_000)]),
                     phase("lock", 3, &[]),
@@ -168,7 +175,11 @@ pub fn record() -> Record {
             line(31_200, "nn2", "message from a stale writer", Weight::Detail),
         ],
         reached: Reached::default(),
-        evidence: Default::default(),
+        evidence: Evidence {
+            read_resources: ["hdfs:ns1".into(), "zookeeper".into()].into(),
+            phase_kinds: [("client retry".into(), TracedPhase::ClientWait)].into(),
+            ..Evidence::default()
+        },
         census: vec![MessageCountRow {
             kind: "QJournalProtocol.journal".into(),
             from: "nn1".into(),

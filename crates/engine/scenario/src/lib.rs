@@ -18,7 +18,6 @@ pub mod neutral_targets;
 pub mod reader;
 pub mod recovery;
 pub mod redact;
-mod releases;
 pub mod serialize;
 mod shrink;
 pub mod syntax;
@@ -35,10 +34,19 @@ pub use reader::runbook::{RunbookList, client_restart_time, fuzzed_runbook};
 pub use reader::upstream_values::{
     NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent,
 };
-pub use releases::later_keys::SettingScope;
-pub use releases::repurposed::{FIRST_MEANING_NOTE, FirstMeaning, first_meaning_name};
 pub use syntax::diagnostic::Diagnostic;
 pub use syntax::lookalikes::lookalike_error;
 pub use syntax::overrides::Override;
 pub use syntax::source::FileReader;
 pub use vocabulary::Vocabulary;
+
+// TEMP: the importer stops using this.
+pub enum SettingScope<'a> {
+    Section(&'a str),
+}
+
+impl SettingScope<'_> {
+    pub const fn predates(self, _keys: &[&str], _vocabulary: &Vocabulary) -> bool {
+        false
+    }
+}

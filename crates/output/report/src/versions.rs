@@ -19,32 +19,17 @@ pub struct Versions {
     models: BTreeMap<String, String>,
 }
 
-/// The models of release 0.1.0, whose run.json does not record them.
-const FIRST_RELEASE: [(&str, u32); 11] = [
-    ("dns", 3),
-    ("hdfs", 23),
-    ("hms", 13),
-    ("impala", 14),
-    ("keepalived", 3),
-    ("kudu", 10),
-    ("proxy", 4),
-    ("rdbms", 11),
-    ("sites", 6),
-    ("workloads", 1),
-    ("zookeeper", 12),
-];
-
 impl Versions {
     pub fn current(registry: &Registry) -> Versions {
         let version = env!("CARGO_PKG_VERSION").to_string();
         Versions { version, models: model_versions(registry) }
     }
 
-    /// The versions that simulated a stored result.
+    /// The versions that simulated a stored result. They are unknown if its fields are damaged.
     pub fn of(stored: &Value) -> Versions {
         Versions::deserialize(stored).unwrap_or_else(|_| Versions {
-            version: "0.1.0".to_string(),
-            models: FIRST_RELEASE.map(|(name, at)| (name.to_string(), at.to_string())).into(),
+            version: "unknown".to_string(),
+            models: BTreeMap::new(),
         })
     }
 

@@ -44,12 +44,12 @@ impl Group {
     }
 
     pub(super) fn consumption(&self, consumer: &str) -> Consumption {
-        let mut found = Consumption::default();
-        consumer.clone_into(&mut found.consumer);
-        found.read = self.read.count_outside(&Ids::default());
-        found.delay_max = self.delay_max;
-        found.read_again = self.read_again;
-        found.skipped = (!self.passed.0.is_empty()).then(|| self.passed.count_outside(&self.read));
-        found
+        Consumption {
+            consumer: consumer.to_owned(),
+            read: self.read.count_outside(&Ids::default()),
+            read_again: self.read_again,
+            delay_max: self.delay_max,
+            skipped: (!self.passed.0.is_empty()).then(|| self.passed.count_outside(&self.read)),
+        }
     }
 }

@@ -206,13 +206,16 @@ impl Ledger {
     }
 
     pub(super) fn measured(&self) -> MirrorLag {
-        let mut found = MirrorLag::default();
-        self.spec.unit.clone_into(&mut found.unit);
-        found.cycle = self.spec.cycle;
-        (found.lag_max, found.backlog_max) = (self.lag_max, self.backlog_max);
-        (found.lag_at_end, found.backlog_at_end) = (self.lag(), self.backlog());
-        found.never_copied = self.passed_over.len() as u64;
-        found
+        MirrorLag {
+            unit: self.spec.unit.to_owned(),
+            cycle: self.spec.cycle,
+            lag_max: self.lag_max,
+            backlog_max: self.backlog_max,
+            lag_at_end: self.lag(),
+            backlog_at_end: self.backlog(),
+            never_copied: self.passed_over.len() as u64,
+            ..MirrorLag::default()
+        }
     }
 
     /// The server that the copy still reads although another has taken over.

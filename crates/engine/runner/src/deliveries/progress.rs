@@ -157,7 +157,8 @@ impl Session {
     fn lag_of(&self, copy: &Ledger) -> MirrorLag {
         let (process, mut lag) = (copy.spec.process, copy.measured());
         self.world.process_name(process).clone_into(&mut lag.mirror);
-        lag.role = self.population.of_process(process).map(|placed| placed.role.clone());
+        let placed = self.population.of_process(process);
+        lag.role = placed.map(|placed| placed.role.clone()).unwrap_or_default();
         lag.is_local =
             copy.first_source.is_some_and(|it| self.site_of(it) == self.site_of(process));
         lag.is_down = !copy.spec.workers.iter().any(|worker| self.world.is_alive(*worker));

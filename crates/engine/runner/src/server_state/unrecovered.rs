@@ -71,7 +71,7 @@ impl Session {
         let end = record.ended_at;
 
         let evidence = &mut record.evidence;
-        evidence.read_resources = Some(state.read_resources.clone());
+        evidence.read_resources.clone_from(&state.read_resources);
         for (service, level) in &mut evidence.services {
             if let Some(periods) = state.periods.get(service) {
                 self.add_periods(periods, first_fault, end, level);

@@ -1,11 +1,9 @@
 //! Runs the steps of loading a file, and collects what the user should be told about it.
 
-use super::metastore_store;
 use super::raw_settings::collect_settings;
 use super::read::{Document, Loaded, read_root};
 use super::removed_roles::check_unused;
 use super::settings::UnusedKey;
-use crate::releases::repurposed::FirstMeaning;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
 use crate::syntax::overrides::Override;
 use crate::syntax::removal::Remover;
@@ -24,12 +22,10 @@ pub struct Request<'a> {
 /// A loaded file and how it was read.
 pub struct Reading {
     pub loaded: Loaded,
-    /// `file:line: message` for each setting that is ignored although it looks like a mistake.
+    /// `file:line: message` for each invalid setting that a stored file may keep.
     pub warnings: Vec<String>,
     /// Whether `topology.remove` was used.
     pub has_removals: bool,
-    /// Whether a built-in design was read as in the first release.
-    pub has_first_meaning: bool,
 }
 
 impl<'a> Request<'a> {
@@ -38,18 +34,7 @@ impl<'a> Request<'a> {
     /// # Errors
     /// Returns the first error found.
     pub fn load(self) -> Result<Reading, Diagnostic> {
-        self.read(None)
-            .or_else(|error| self.load_first_meaning().ok_or_else(|| self.blame_removal(error)))
-    }
-
-    /// Loads the file as the first release did, if that differs and succeeds.
-    pub fn load_first_meaning(self) -> Option<Reading> {
-        let reader = FirstMeaning::of(self.reader);
-        let reading = Request { reader: &reader, ..self }.read(None).ok()?;
-        // Input that uses later syntax was written for the present design.
-        let is_later = reading.has_removals
-            || reading.loaded.said.iter().any(|setting| setting.key == metastore_store::KEY);
-        (reader.differs() && !is_later).then_some(Reading { has_first_meaning: true, ..reading })
+        self.read(None).map_err(|error| self.blame_removal(error))
     }
 
     /// Whether the merged document has a `[topology]`.
@@ -75,6 +60,12 @@ impl<'a> Request<'a> {
         let (Merged { root, removals }, sources) = self.merge(kept)?;
         let locate = |error| sources.diagnostic(error);
         let (document, unused) = read_root(&root, self.stem(), self.vocabulary).map_err(locate)?;
+        // A finding is stored data, although it includes the user's files instead of copying them.
+        let is_stored = self.reader.is_stored(self.path) || root.get("finding").is_some();
+        if !is_stored && let Some((error, _)) = unused.iter().find_map(|key| key.rejected.as_ref())
+        {
+            return Err(locate(error.clone()));
+        }
         if let Document::Scenario(scenario) = &document {
             let check = |removal| check_unused(removal, &root, scenario, self.vocabulary);
             removals.iter().try_for_each(check).map_err(locate)?;
@@ -98,7 +89,6 @@ impl<'a> Request<'a> {
             loaded: Loaded { document, unused: listed.collect(), said },
             warnings: warnings.collect(),
             has_removals: !removals.is_empty(),
-            has_first_meaning: false,
         })
     }
 }

@@ -10,7 +10,6 @@ use hadr_core::engine::config::{Key, Profile, Suffix, parse_bytes};
 use super::metastore_store;
 use super::upstream_values::upstream_equivalent;
 use crate::model::{ConfigLayer, ProcessSpec, Settings};
-use crate::releases::later_keys::SettingScope;
 use crate::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
 use crate::syntax::tree::{Entry, Node};
 use crate::vocabulary::Vocabulary;
@@ -22,13 +21,12 @@ pub(crate) struct UnusedKey {
     pub(crate) place: SourcePos,
     /// The section and position of the overriding value, if any.
     pub(crate) overridden_by: Option<(&'static str, SourcePos)>,
-    /// For a likely mistake that an earlier release accepted: the error, and a reason that does not
-    /// quote the value.
+    /// For an invalid value or a misspelt key: the error, and a reason that does not quote the
+    /// value. Only a stored file loads with such a key.
     pub(crate) rejected: Option<(SpannedError, String)>,
 }
 
 /// A key's definition and its canonical name, including any suffix.
-#[non_exhaustive]
 pub struct KeyMatch {
     pub key: &'static dyn Key,
     pub name: String,
@@ -77,8 +75,7 @@ pub(crate) fn read_settings(
     let mut places: BTreeMap<(&str, String), SourcePos> = BTreeMap::new();
     for section in &vocabulary.sections {
         let Some(entry) = config.and_then(|config| config.get(section.name)) else { continue };
-        let (layer, positions) =
-            reader.section(SettingScope::Section(section.name), section.family, entry)?;
+        let (layer, positions) = reader.section(section.family, entry)?;
         if let Some(profile) = layer.profile {
             let before = profiles.insert(section.family, profile);
             if before.is_some_and(|before| before != profile) {
@@ -113,7 +110,7 @@ pub(crate) fn read_settings(
             let known = names.chain(vocabulary.roles.iter().map(|role| role.name));
             return Err(SpannedError::unknown(entry.place, "role or process", name, known));
         };
-        let (layer, _) = reader.section(SettingScope::Role(role.name), role.family, entry)?;
+        let (layer, _) = reader.section(role.family, entry)?;
         reader.settings.overrides.insert(name.clone(), layer);
     }
     Ok((reader.settings, reader.unused))
@@ -130,7 +127,6 @@ impl Reader<'_> {
     /// Returns a section's settings and the position of each key.
     fn section(
         &mut self,
-        scope: SettingScope<'_>,
         family: &str,
         entry: &Entry,
     ) -> Result<(ConfigLayer, Vec<(String, SourcePos)>), SpannedError> {
@@ -148,17 +144,16 @@ impl Reader<'_> {
                 continue;
             }
             let Some(found) = find(&rows, name) else {
-                let rejected = self.misspelling(scope, &rows, (name, entry.place))?;
+                let rejected = misspelling(&rows, name, entry.place);
                 self.ignore(name, entry, rejected);
                 continue;
             };
-            let is_later = || scope.predates(&[found.key.name()], self.vocabulary);
             let is_repeated = layer.keys.contains_key(&found.name)
-                || *name != found.name && table.get(&found.name).is_some() && is_later();
-            let value = self.check(found.key, &text).map(|()| text.clone()).or_else(|reason| {
-                let equivalent = is_later().then(|| upstream_equivalent(family, found.key, &text));
-                equivalent.flatten().ok_or(reason)
-            });
+                || *name != found.name && table.get(&found.name).is_some();
+            let value = match self.check(found.key, &text) {
+                Ok(()) => Ok(text),
+                Err(reason) => upstream_equivalent(family, found.key, &text).ok_or(reason),
+            };
             let rejected = match value {
                 Ok(_) if is_repeated => {
                     let message =
@@ -173,9 +168,6 @@ impl Reader<'_> {
                 }
                 Err(reason) => invalid_value(found.key, &reason, entry.node.place),
             };
-            if !is_later() {
-                return Err(rejected.0);
-            }
             self.ignore(name, entry, Some(rejected));
         }
         Ok((layer, places))
@@ -203,38 +195,31 @@ impl Reader<'_> {
         Err(format!("expected {expected}"))
     }
 
-    /// Rejects an unknown key that resembles a known one. If an earlier release saw no resemblance,
-    /// returns the error as a warning.
-    fn misspelling(
-        &self,
-        scope: SettingScope<'_>,
-        rows: &BTreeMap<&'static str, &'static dyn Key>,
-        (name, place): (&str, SourcePos),
-    ) -> Result<Option<(SpannedError, String)>, SpannedError> {
-        // The same key for another port, as in `ipc.8021.backoff.enable`, is no typo.
-        let port = name.strip_prefix("ipc.").and_then(|rest| rest.split_once('.'));
-        let is_for_other_port =
-            port.is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
-        let known = rows.iter().filter(|_| name.len() <= 200 && !is_for_other_port);
-        let known = known.map(|(known, key)| (distance(name, known), *known, key.name()));
-        let similar = Vec::from_iter(known.filter(|(edits, ..)| *edits <= 2));
-        let Some((_, nearest, _)) = similar.iter().min() else { return Ok(None) };
-
-        let hint = format!("did you mean \"{}\"?", nearest);
-        let error = SpannedError::at(place, format!("unknown key \"{name}\"")).hint(&hint);
-        let keys = Vec::from_iter(similar.iter().map(|(.., key)| *key));
-        match scope.predates(&keys, self.vocabulary) {
-            true => Ok(Some((error, format!("unknown key; {hint}")))),
-            false => Err(error),
-        }
-    }
-
     fn profile(&self, family: &str, node: &Node, text: &str) -> Result<Profile, SpannedError> {
         let profiles = self.vocabulary.profiles_of(family);
         let found = profiles.iter().find(|profile| profile.0 == text).copied();
         let known = profiles.iter().map(|profile| profile.0);
         found.ok_or_else(|| SpannedError::unknown(node.place, "profile", text, known))
     }
+}
+
+/// The error for an unknown key that resembles a known one, and its reason.
+fn misspelling(
+    rows: &BTreeMap<&'static str, &'static dyn Key>,
+    name: &str,
+    place: SourcePos,
+) -> Option<(SpannedError, String)> {
+    // The same key for another port, as in `ipc.8021.backoff.enable`, is no typo.
+    let port = name.strip_prefix("ipc.").and_then(|rest| rest.split_once('.'));
+    let is_for_other_port =
+        port.is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
+    let known = rows.keys().filter(|_| name.len() <= 200 && !is_for_other_port);
+    let by_distance = known.map(|known| (distance(name, known), known));
+    let (_, nearest) = by_distance.min().filter(|(edits, _)| *edits <= 2)?;
+
+    let hint = format!("did you mean \"{nearest}\"?");
+    let error = SpannedError::at(place, format!("unknown key \"{name}\"")).hint(&hint);
+    Some((error, format!("unknown key; {hint}")))
 }
 
 /// The error for an invalid value, and a reason that does not quote the value.

@@ -35,6 +35,12 @@ pub trait FileReader {
     fn is_resolved(&self, _path: &str) -> bool {
         false
     }
+
+    /// Whether the file is an input of a stored result. Its invalid settings are then ignored,
+    /// because the version that stored it may not have read them.
+    fn is_stored(&self, path: &str) -> bool {
+        self.is_resolved(path)
+    }
 }
 
 /// Size limit for scenario and imported files. The largest known real export is half as large.
@@ -53,7 +59,20 @@ pub fn read_tree(
     reader: &dyn FileReader,
     sources: &mut Sources,
 ) -> Result<Node, Diagnostic> {
-    Ok(merge_files(path, &Override::all_written(sets), (reader, Remover::default()), sources)?.root)
+    read_tree_with(path, &Override::all_written(sets), reader, sources)
+}
+
+/// Like [`read_tree`], for overrides that need not be a user's text.
+///
+/// # Errors
+/// Returns the first unreadable file, syntax error or invalid override.
+pub fn read_tree_with(
+    path: &str,
+    sets: &[Override],
+    reader: &dyn FileReader,
+    sources: &mut Sources,
+) -> Result<Node, Diagnostic> {
+    Ok(merge_files(path, sets, (reader, Remover::default()), sources)?.root)
 }
 
 /// A file merged with its includes.

@@ -1,6 +1,6 @@
 //! Merges shards that release 0.1.0 wrote. The expected figures are from its own `merge`.
 
-mod repurposed;
+mod rules;
 
 use std::path::Path;
 
@@ -14,7 +14,7 @@ const SWEPT: &str = "\n9s,kill,1,hdfs-meta-write,7.793140185,";
 
 fn shards() -> Folder {
     let folder = Folder::new();
-    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/earlier_release");
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/migration");
     for entry in fixtures.read_dir().unwrap().flatten() {
         std::fs::copy(entry.path(), folder.path("").join(entry.file_name())).unwrap();
     }
