@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use clap::{Args, Command, CommandFactory, ValueEnum};
+use clap::{Args, ValueEnum};
 use hadr_core::model::Registry;
 use hadr_migrate::aliases::ALIASES;
 use hadr_report::check::text::label;
@@ -20,7 +20,7 @@ use hadr_systems::fault_coverage;
 use serde_json::{Value, json};
 
 use super::common::{Format, print};
-use super::{Cli, Failure, Outcome};
+use super::{Failure, Outcome};
 use crate::builtin;
 use crate::load::read;
 
@@ -59,10 +59,8 @@ enum Topic {
     /// Operator commands that an `admin` fault can run
     Commands,
     /// Protocol steps that can trigger a fault
-    #[value(alias = "marks")]
     Tracepoints,
     /// Timeline events, which can also trigger a fault
-    #[value(alias = "notes")]
     Events,
     /// Message types that a fault can drop or delay
     Messages,
@@ -73,7 +71,6 @@ enum Topic {
     /// Rules of `hadr check`
     Checks,
     /// Known bugs that --inject-bug can reintroduce
-    #[value(alias = "plants")]
     Bugs,
     /// Data sizes that a scenario can set, with their defaults
     Sizes,
@@ -322,19 +319,8 @@ fn steps<'a>(steps: impl Iterator<Item = (&'a str, Option<&'a str>, &'a str)>) -
     Table::new(["name", "phase", "description"], rows)
 }
 
-/// The older names of scenario files, and those of the command line as clap knows them.
+/// The older names that scenario files may use.
 fn aliases() -> Table {
-    let row = |kind: &str, old: &str, new: &str| [kind, old, new].map(str::to_string);
-    let mut rows =
-        BTreeSet::from_iter(ALIASES.iter().map(|alias| row(alias.topic, alias.old, alias.new)));
-    for flag in Cli::command().get_subcommands().flat_map(Command::get_arguments) {
-        let new = format!("--{}", flag.get_long().unwrap_or_default());
-        let older = flag.get_all_aliases().unwrap_or_default();
-        rows.extend(older.iter().map(|old| row("flags", &format!("--{old}"), &new)));
-    }
-    for topic in Topic::value_variants().iter().filter_map(Topic::to_possible_value) {
-        let older = topic.get_name_and_aliases().skip(1);
-        rows.extend(older.map(|old| row("topics", old, topic.get_name())));
-    }
+    let rows = BTreeSet::from_iter(ALIASES.iter().map(|alias| [alias.topic, alias.old, alias.new]));
     Table::new(["kind", "name", "alias_of"], rows)
 }

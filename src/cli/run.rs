@@ -27,7 +27,7 @@ pub(super) struct RunArgs {
     pub(super) which: RunSpecArgs,
 
     /// Count messages by type, sender and receiver
-    #[arg(long = "message-counts", alias = "census", help_heading = "Output")]
+    #[arg(long = "message-counts", help_heading = "Output")]
     census: bool,
 
     /// Show the full timeline, all measurements for each service and every violation

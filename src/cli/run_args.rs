@@ -21,7 +21,7 @@ pub(super) struct RunSpecArgs {
     pub(super) set: SetArgs,
 
     /// Reintroduce a known bug from `hadr list bugs` (repeatable)
-    #[arg(long = "inject-bug", alias = "plant", value_name = "NAME", help_heading = "Scenario")]
+    #[arg(long = "inject-bug", value_name = "NAME", help_heading = "Scenario")]
     pub(super) plants: Vec<String>,
 
     /// Random seed [default: the stored seed if the file is a fuzzing finding, otherwise 0]

@@ -65,7 +65,7 @@ pub(super) struct TraceArgs {
 
     /// Show only the events that caused this event, and earlier faults; EVENT is an event number
     /// from the text output
-    #[arg(long = "causes", alias = "past", value_name = "EVENT", help_heading = "Filter")]
+    #[arg(long = "causes", value_name = "EVENT", help_heading = "Filter")]
     past: Option<u64>,
 
     /// Show the audit after the run, in which clients read back their writes to detect data loss

@@ -98,7 +98,7 @@ fn fault_sweep_checks_fault_free_run() {
     let folder = Folder::new();
     let design = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/zookeeper.toml");
     let out = folder.path("out").display().to_string();
-    let sweep = ["fuzz", design, "--plant=ZOOKEEPER-1208", "--sweep=single", "--format=json"];
+    let sweep = ["fuzz", design, "--inject-bug=ZOOKEEPER-1208", "--sweep=single", "--format=json"];
     let (stdout, _, status) = outcome(&[&sweep[..], &["--out", &out]].concat());
     let stdout: serde_json::Value = serde_json::from_str(&stdout).expect("JSON");
     assert_eq!((status, stdout["runs"].as_u64()), (1, Some(1)));

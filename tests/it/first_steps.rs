@@ -28,9 +28,8 @@ fn older_names_are_listed_last() {
     let faults = items(&["faults"]);
     let last = faults.last().unwrap();
     assert_eq!([&last["name"], &last["description"]], ["typo", "alias of misconfigure"]);
-    assert_eq!(outcome(&["list", "plants"]), outcome(&["list", "bugs"]));
     let aliases = items(&["aliases"]);
-    for (old, new) in [("--plant", "--inject-bug"), ("hadoop-3.4-mended", "hadoop-3.4-patched")] {
+    for (old, new) in [("plants", "inject_bugs"), ("hadoop-3.4-mended", "hadoop-3.4-patched")] {
         assert!(aliases.iter().any(|row| row["name"] == old && row["alias_of"] == new), "{old}");
     }
 }

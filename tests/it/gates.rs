@@ -44,7 +44,7 @@ fn fuzzing_at_event_limit_is_inconclusive() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     let out = folder.path("out").to_string_lossy().into_owned();
-    let search = ["fuzz", &design, "--plant", "ZOOKEEPER-2164", "--runs", "16", "--out", &out];
+    let search = ["fuzz", &design, "--inject-bug", "ZOOKEEPER-2164", "--runs", "16", "--out", &out];
     let (_, stderr, status) =
         outcome(&[&search[..], &["--set", "workload.0.rate=60/s", "--max-events=300000"]].concat());
     assert!(status == 3 && stderr.contains("event limit is reached within"), "{stderr}");
@@ -55,7 +55,8 @@ fn fuzzing_at_event_limit_is_inconclusive() {
 fn interrupted_fuzzing_is_inconclusive() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
-    let search = "\"$0\" fuzz \"$1\" --out \"$2\" --time 1h --runs 1 --leg 32 --jobs 1 --quiet";
+    let search =
+        "\"$0\" fuzz \"$1\" --out \"$2\" --time 1h --runs 1 --batch-size 32 --jobs 1 --quiet";
     let mut shell = std::process::Command::new("sh");
     shell.arg("-c").arg(format!("{search} & sleep 2; kill $!; wait $!"));
     shell.arg(env!("CARGO_BIN_EXE_hadr")).arg(design).arg(folder.path("out"));
@@ -76,7 +77,7 @@ fn rejected_job_removes_stale_report() {
         assert_eq!(outcome(&[command, "nowhere.toml", "--junit", &junit]).2, 2);
         assert!(!std::path::Path::new(&junit).exists(), "{command}");
     }
-    assert!(outcome(&["fuzz", "any.toml", "--leg", "17"]).1.contains("a multiple of 16"));
+    assert!(outcome(&["fuzz", "any.toml", "--batch-size", "17"]).1.contains("a multiple of 16"));
 }
 
 #[test]
@@ -84,7 +85,7 @@ fn unwritable_folder_is_reported_before_the_search() {
     let folder = Folder::new();
     let design = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));
     let (no_folder, junit) = (folder.file("out", ""), folder.file("junit.xml", ""));
-    let search = ["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16"];
+    let search = ["fuzz", &design, "--inject-bug", "ZOOKEEPER-1208", "--runs", "16"];
     let (_, stderr, status) =
         outcome(&[&search[..], &["--out", &no_folder, "--junit", &junit]].concat());
     assert!(status == 2 && stderr.starts_with(&format!("error: {no_folder}: ")), "{stderr}");
@@ -147,7 +148,7 @@ fn liveness_finding_is_saved_and_replays() {
         folder.file("design.toml", &format!("include = {fuzzed:?}\nrun.horizon = \"10m\""));
     let out = folder.path("any/../found");
     let (out, sarif) = (out.to_string_lossy(), folder.file("found.sarif", ""));
-    let arguments = ["fuzz", &design, "--plant", "HADOOP-10251", "--runs", "512", "--quiet"];
+    let arguments = ["fuzz", &design, "--inject-bug", "HADOOP-10251", "--runs", "512", "--quiet"];
     let (text, stderr, status) =
         outcome(&[&arguments[..], &["--out", &out, "--sarif", &sarif]].concat());
     assert_eq!((status, &*text), (1, ""), "{stderr}");
@@ -257,7 +258,7 @@ fn rejects_bug_of_absent_system() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     for command in ["run", "fuzz"] {
-        let (_, message, status) = outcome(&[command, &design, "--plant", "HDFS-3845"]);
+        let (_, message, status) = outcome(&[command, &design, "--inject-bug", "HDFS-3845"]);
         assert!(status == 2 && message.contains("does not run the affected system"), "{message}");
     }
 }

@@ -92,36 +92,6 @@ fn bare_command_suggests_the_overview() {
     assert!(hadr(&Folder::new(), "").1.contains("hadr compare overview"));
 }
 
-#[test]
-fn old_names_are_hidden() {
-    let old = "--plant --past-known --roots --leg --census --past disk-lie typo";
-    for command in commands() {
-        let page = help(&command);
-        for name in old.split(' ') {
-            assert!(!page.contains(name), "`hadr {command} --help` shows {name}");
-        }
-    }
-}
-
-#[test]
-fn old_and_new_names_give_the_same_result() {
-    for (command, old, new) in [
-        (
-            "run --set run.horizon=10s",
-            "--plant ZOOKEEPER-1154 --census",
-            "--inject-bug ZOOKEEPER-1154 --message-counts",
-        ),
-        ("trace --set run.horizon=10s", "--past 20", "--causes 20"),
-        ("fuzz --runs 16 --score ZOOKEEPER-1154", "--roots 1", "--base-seeds 1"),
-        ("fuzz --runs 16", OLD_FUZZ_FLAGS, NEW_FUZZ_FLAGS),
-    ] {
-        let run = |flags| hadr(&small_scenario(), &format!("{command} small.toml {flags}"));
-        let expected = run(new);
-        assert!(matches!(expected.2, 0 | 1 | 3), "{command} {new}: {expected:?}");
-        assert_eq!(run(old), expected, "{command} {old}");
-    }
-}
-
 /// Every renamed flag and value that a shard can store, as version 0.1.0 wrote them.
 const OLD_FUZZ_FLAGS: &str =
     "--also disk-lie --also typo --plant ZOOKEEPER-1154 --leg 16 --past-known";
@@ -132,7 +102,7 @@ const NEW_FUZZ_FLAGS: &str = "--also disk-fake-sync --also misconfigure \
 fn shards_with_old_flag_names_merge() {
     let folder = small_scenario();
     for index in [1, 2] {
-        let command = format!("fuzz small.toml --runs 32 {OLD_FUZZ_FLAGS} --shard {index}/2");
+        let command = format!("fuzz small.toml --runs 32 {NEW_FUZZ_FLAGS} --shard {index}/2");
         let (path, stderr, status) = hadr(&folder, &command);
         assert_eq!(status, 0, "{stderr}");
         let shard = folder.read(path.trim());

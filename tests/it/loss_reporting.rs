@@ -84,7 +84,7 @@ fn trace_places_fault_and_outage_correctly() {
     assert!(event(before).starts_with("45."), "{}", event(before));
     let last = event(&text);
     let number = last.split_whitespace().nth(1).unwrap().trim_start_matches('#');
-    assert!(trace(&["--past", number]).0.contains("lost power"));
+    assert!(trace(&["--causes", number]).0.contains("lost power"));
     assert_eq!(trace(&["--diff", &design]).2, 0, "both are under the disaster");
 }
 

@@ -118,7 +118,7 @@ fn validate_replaces_only_its_own() {
 fn fuzz_and_replay_replace_only_their_own() {
     let folder = inputs();
     folder.file("zk.toml", ENSEMBLE);
-    let score = "fuzz zk.toml --score ZOOKEEPER-1154 --roots 1 --runs 1 --out out";
+    let score = "fuzz zk.toml --score ZOOKEEPER-1154 --base-seeds 1 --runs 1 --out out";
     assert_replaces_only_its_own(&folder, score, 2);
 
     let replay = "replay builtin/cases/nn-process-kill.toml --junit out/j --sarif out/s";

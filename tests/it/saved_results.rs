@@ -23,7 +23,7 @@ fn findings_of_different_designs_do_not_collide() {
     let out = folder.path("out");
     let files = ["a.toml", "b.toml"].map(|name| {
         let (design, to) = (folder.file(name, &design), out.to_string_lossy());
-        outcome(&["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16", "--out", &to]);
+        outcome(&["fuzz", &design, "--inject-bug", "ZOOKEEPER-1208", "--runs", "16", "--out", &to]);
         std::fs::read_dir(&out).expect("it was made").count()
     });
     assert!(0 < files[0] && files[1] == 2 * files[0], "{files:?}");
@@ -144,7 +144,18 @@ fn merge_rejects_missing_shard_and_irreproducible_finding() {
         (folder.path("out").to_string_lossy().into_owned(), folder.file("j.xml", ""));
     let [one, two] = [1, 2].map(|nth| {
         let part = format!("{nth}/2");
-        outcome(&["fuzz", &design, "--runs", "32", "--leg", "16", "--shard", &part, "--out", &out]);
+        outcome(&[
+            "fuzz",
+            &design,
+            "--runs",
+            "32",
+            "--batch-size",
+            "16",
+            "--shard",
+            &part,
+            "--out",
+            &out,
+        ]);
         format!("{out}/shard-{nth}-of-2.jsonl")
     });
     let merge = |parts: &[&str]| {
@@ -244,7 +255,8 @@ fn unminimised_finding_does_not_pass_by_chance() {
 fn merge_writes_no_partial_schedule_directory() {
     let folder = Folder::new();
     let [out, merged] = ["out", "merged"].map(|name| folder.path(name).display().to_string());
-    let search = ["fuzz", LOSES_A_WRITE, "--runs=32", "--leg=16", "--keep-going", "--shard=1/1"];
+    let search =
+        ["fuzz", LOSES_A_WRITE, "--runs=32", "--batch-size=16", "--keep-going", "--shard=1/1"];
     outcome(&[&search[..], &["--out", &out]].concat());
     let (_, output, status) =
         outcome(&["merge", &format!("{out}/shard-1-of-1.jsonl"), "--out", &merged]);
@@ -296,7 +308,7 @@ fn coincidence_caveat_appears_in_all_outputs() {
     let search = [
         "fuzz",
         design,
-        "--plant=HDFS-2874",
+        "--inject-bug=HDFS-2874",
         "--seed=2",
         "--runs=512",
         "--set=config.hdfs.dfs.replication=1",

@@ -87,13 +87,13 @@ fn years_shards_merge() {
 #[ignore = "run by .ci/long commands"]
 fn fuzz_shards_merge() {
     let folder = Folder::new();
-    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --leg 16";
+    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --batch-size 16";
     let output = assert_merge_matches(&folder, &format!("{search} --runs 64"), None);
     assert!(output.starts_with("No violation was found in 64 runs."), "{output}");
     // Each command has a finding outside the first batch.
     for (more, file) in [
-        ("--runs 96 --plant HDFS-3891", "role-standby-outlives-"),
-        ("--runs 64 --plant HDFS-2634 --keep-going", "log-complete-"),
+        ("--runs 96 --inject-bug HDFS-3891", "role-standby-outlives-"),
+        ("--runs 64 --inject-bug HDFS-2634 --keep-going", "log-complete-"),
     ] {
         assert_merge_matches(&folder, &format!("{search} {more}"), Some(file));
     }
@@ -103,7 +103,8 @@ fn fuzz_shards_merge() {
 #[test]
 fn shard_saves_its_findings() {
     let out = Folder::new();
-    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --plant HDFS-3891 --leg 16 --runs 96";
+    let search =
+        "fuzz scenarios/fuzz/hdfs-ha-busy.toml --inject-bug HDFS-3891 --batch-size 16 --runs 96";
     let part = format!("{search} --shard 6/6 --out {}", out.path("part").display());
     let (_, stderr, status) = outcome(&part.split(' ').collect::<Vec<_>>());
     assert_eq!(status, 0, "{stderr}");
@@ -120,7 +121,8 @@ fn shard_saves_its_findings() {
 #[ignore = "run by .ci/long commands"]
 fn score_cache_depends_on_model_versions() {
     let folder = Folder::new();
-    let score = "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --roots 1 --runs 32";
+    let score =
+        "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --base-seeds 1 --runs 32";
     let score = format!("{score} --out {}", folder.path("").display());
     let score = || outcome(&score.split(' ').collect::<Vec<_>>());
     let (table, searched, _) = score();
@@ -137,7 +139,7 @@ fn score_excludes_design_flaws() {
     let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-2874 \
                  --set config.hdfs.dfs.replication=1 --set config.hdfs.hadr.client.files-kept=2";
     let out = folder.path("");
-    let score = format!("{score} --roots 1 --seed 2 --runs 512 --out {}", out.display());
+    let score = format!("{score} --base-seeds 1 --seed 2 --runs 512 --out {}", out.display());
     let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
     assert!(searched.contains("injected bug may not be the cause"), "{searched}");
     assert!(table.contains("0 of 1"), "{table}");
@@ -175,8 +177,7 @@ fn all_pairs_triggers_first_fault_at_tracepoints() {
 
 #[test]
 fn shards_generate_opt_in_fault_kinds() {
-    let search =
-        "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --leg 16 --also restore,typo --details";
+    let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --batch-size 16 --also restore,misconfigure --details";
     let output = assert_merge_matches(&Folder::new(), search, None);
     assert!(output.contains("\nrestore ") && output.contains("\nmisconfigure "), "{output}");
 }

@@ -126,7 +126,7 @@ for = "4s"
     let design = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/zookeeper.toml");
     let folder = Folder::new();
     let file = folder.file("a.toml", &format!("include = '{design}'{CUT}"));
-    let run = ["run", &file, "--seed", "3", "--plant", "ZOOKEEPER-4882"];
+    let run = ["run", &file, "--seed", "3", "--inject-bug", "ZOOKEEPER-4882"];
     let diverges = |more: &[&str]| outcome(&[&run, more].concat()).0.contains("state/converges");
     assert!(diverges(&[]) && !diverges(&["--set", "plants=[]"]));
 }

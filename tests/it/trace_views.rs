@@ -78,7 +78,7 @@ fn trace_filters_by_process_and_causes() {
     let event = step.split(' ').next().expect("a number");
     assert_eq!(status, 0);
 
-    let (causes, _, _) = hadr(&["trace", CASE, "--seed", "3", "--past", event]);
+    let (causes, _, _) = hadr(&["trace", CASE, "--seed", "3", "--causes", event]);
     let steps = |text: &str| text.lines().filter(|line| line.contains('#')).count();
     let (whole, _, _) = hadr(&["trace", CASE, "--seed", "3"]);
     assert!(
@@ -106,7 +106,7 @@ fn audit_trace_contains_violation_evidence() {
         hadr(&[&["trace", LOST], flags].concat()).0.contains(&format!("#{event}  "))
     };
     assert_eq!(
-        [shows(&["--from", "0"]), shows(&["--audit"]), shows(&["--past", event])],
+        [shows(&["--from", "0"]), shows(&["--audit"]), shows(&["--causes", event])],
         [false, true, true]
     );
 }

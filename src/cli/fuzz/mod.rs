@@ -7,7 +7,7 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_campaign::fuzz::cause::CauseGroup;
@@ -62,7 +62,7 @@ pub(super) struct FuzzArgs {
     pub(super) set: SetArgs,
 
     /// Reintroduce a known bug from `hadr list bugs` (repeatable)
-    #[arg(long = "inject-bug", alias = "plant", value_name = "NAME", help_heading = "Scenario")]
+    #[arg(long = "inject-bug", value_name = "NAME", help_heading = "Scenario")]
     plants: Vec<String>,
 
     /// Base seed from which all random choices are derived
@@ -75,7 +75,7 @@ pub(super) struct FuzzArgs {
     runs: u64,
 
     /// Runs per independent batch (a multiple of 16); --shard distributes whole batches
-    #[arg(long = "batch-size", alias = "leg", value_name = "N", default_value_t = BATCH_RUNS,
+    #[arg(long = "batch-size", value_name = "N", default_value_t = BATCH_RUNS,
           help_heading = "Search", value_parser = parse_batch_size)]
     leg: u64,
 
@@ -103,7 +103,7 @@ pub(super) struct FuzzArgs {
 
     /// Disable the known bugs of the modelled software versions, so that they do not hide other
     /// violations (see docs/upstream-bugs/README.md)
-    #[arg(long = "skip-known-bugs", alias = "past-known", help_heading = "Search")]
+    #[arg(long = "skip-known-bugs", help_heading = "Search")]
     past_known: bool,
 
     /// Enumerate faults instead of sampling them: inject each in the steady state and at every
@@ -154,7 +154,7 @@ pub(super) struct FuzzArgs {
     difficulty: Vec<String>,
 
     /// Number of base seeds to try for each bug in --score
-    #[arg(long = "base-seeds", alias = "roots", value_name = "N", default_value_t = 10,
+    #[arg(long = "base-seeds", value_name = "N", default_value_t = 10,
           help_heading = "Search", value_parser = clap::value_parser!(u64).range(1..))]
     roots: u64,
 
@@ -192,15 +192,14 @@ enum Sweep {
     AllPairs,
 }
 
-/// Returns the name of a fault kind in `--also`. [`Rare::name`] is accepted as an alias.
+/// Returns the name of a fault kind in `--also`.
 fn rare_kind_name(kind: Rare) -> &'static str {
     hadr_faults::Kind::name_of(kind.name())
 }
 
 fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
-    let value = |kind: Rare| PossibleValue::new(rare_kind_name(kind)).alias(kind.name());
-    PossibleValuesParser::new(Rare::ALL.map(value)).map(move |name| {
-        let kind = Rare::ALL.into_iter().find(|kind| value(*kind).matches(&name, false));
+    PossibleValuesParser::new(Rare::ALL.map(rare_kind_name)).map(|name| {
+        let kind = Rare::ALL.into_iter().find(|kind| rare_kind_name(*kind) == name);
         kind.expect("clap accepts only the listed names")
     })
 }

@@ -10,7 +10,7 @@ import json
 import pathlib
 import sys
 
-# The daemons' own lines, and the notes of `hadr list notes` that stand for them. The first one after
+# The daemons' own lines, and the events of `hadr list events` that stand for them. The first one after
 # the fault counts.
 MOMENTS = {
     "zk/expired": "ZooKeeperServer Expiring session",

@@ -22,7 +22,7 @@ NAMES = {
 }
 GAP_MIN = 0.2  # the test bed records no shorter gaps
 SERVICES = {"W": "zk-write", "R": "zk-read"}
-# Servers' own lines, and the notes of `hadr list notes` that stand for them.
+# Servers' own lines, and the events of `hadr list events` that stand for them.
 LINES = {
     "zk/looking": "QuorumPeer: LOOKING",
     "zk/serves": "leading - broadcast",
