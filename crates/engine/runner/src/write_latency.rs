@@ -21,9 +21,11 @@ const EVENTS_MAX: u64 = 2_000_000;
 
 const READ_SUFFIXES: [&str; 3] = ["-read", "-query", "-search"];
 
-/// The sorted latencies of served requests, by service in workload order.
+/// The sorted latencies of served requests, by service in workload order. The default stands for
+/// latencies that were not measured.
 #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct WriteLatencies {
+    is_measured: bool,
     writes: Vec<(String, Vec<SimDuration>)>,
     reads: Vec<(String, Vec<SimDuration>)>,
     /// Of the first service in `writes`.
@@ -73,7 +75,7 @@ impl WriteLatencies {
             Vec::from_iter(loads.filter_map(|load| samples.remove_entry(&load.service)))
         });
         let messages = writes.first().and_then(|(service, _)| MessageCost::of(service, &session));
-        WriteLatencies { writes, reads, messages }
+        WriteLatencies { is_measured: true, writes, reads, messages }
     }
 
     pub fn percentiles(&self) -> impl Iterator<Item = Percentiles<'_>> {
@@ -98,7 +100,11 @@ impl WriteLatencies {
             let Objective { text, service, statistic, bound, .. } = objective;
             let is_named = |name: &String| service.as_ref().is_none_or(|service| service == name);
             let Some((_, sorted)) = self.writes.iter().find(|(name, _)| is_named(name)) else {
-                gaps.push(Gap::Unseen { what: format!("{text}: no write was acknowledged") });
+                let reason = match self.is_measured {
+                    true => "no write was acknowledged",
+                    false => "write latencies were not measured",
+                };
+                gaps.push(Gap::Unseen { what: format!("{text}: {reason}") });
                 continue;
             };
             let value = match *statistic {
