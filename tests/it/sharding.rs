@@ -177,7 +177,8 @@ fn all_pairs_triggers_first_fault_at_tracepoints() {
 
 #[test]
 fn shards_generate_opt_in_fault_kinds() {
-    let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --batch-size 16 --also restore,misconfigure --details";
+    let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --batch-size 16 \
+                  --also restore,misconfigure --details";
     let output = assert_merge_matches(&Folder::new(), search, None);
     assert!(output.contains("\nrestore ") && output.contains("\nmisconfigure "), "{output}");
 }
