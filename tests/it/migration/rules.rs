@@ -23,7 +23,7 @@ fn only_stored_data_may_have_invalid_settings() {
     folder.file("finding.toml", &format!("include = 'a.toml'\n{FINDING}"));
     for (setting, error) in [
         ("maxCnxns = 'many'", "maxCnxns: expected"),
-        ("tickTime = 'short'", "tickTime: expected"),
+        ("tickTime = 'short'", "tickTime: unknown unit"),
         ("maxCnxn = 10", "did you mean \"maxCnxns\"?"),
     ] {
         folder.file("a.toml", &format!("{ENSEMBLE}config.zookeeper.{setting}"));
@@ -69,7 +69,7 @@ fn hms_on_kudu_has_a_database_only_in_stored_data() {
 
     // The same stored design keeps Kudu under a disaster that applies to both meanings.
     let mut run: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
-    run["sources"]["files"]["gone/kill-database.toml"]["fault"][0]["target"] = "hms1".into();
+    run["sources"]["files"]["gone/kill-database.toml"]["fault"][0]["target"] = "host:hms1".into();
     folder.file("run.json", &run.to_string());
     let (status, text) = folder.run("trace run.json");
     assert!(status == 0 && text.contains("hms1") && !text.contains("db1"), "{text}");

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use hadr_migrate::aliases::standard_name;
 use hadr_scenario::definition::format::KINDS;
 use serde_json::Value;
 
@@ -57,7 +58,7 @@ fn every_fault_kind_is_pinned() {
         let text = String::from_utf8(std::fs::read(fixture(name)).unwrap()).unwrap();
         let disaster: toml::Table = toml::from_str(&text).unwrap();
         for fault in disaster["fault"].as_array().unwrap() {
-            missing.remove(fault["kind"].as_str().unwrap());
+            missing.remove(standard_name("faults", fault["kind"].as_str().unwrap()));
         }
     }
     assert!(missing.is_empty(), "{missing:?}");
