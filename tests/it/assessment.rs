@@ -115,10 +115,8 @@ fn recovery_and_cost_follow_the_volumes() {
             (number(&choice["away_s"]) - number(&designs[at]["annual_downtime_s"])).abs() < 1.0
         );
     }
-    let released = &summary["cells"][1]["services"]["hdfs-write"]["rto"]["max"]["s"];
-    assert_eq!(number(released), number(&cells[1]["rto"]["s"]));
-    assert_eq!(summary["decision"]["advice"][0]["why"], "best");
-    assert_eq!(summary["cells"][2]["level"], 5);
+    let longest = &summary["cells"][1]["services"]["hdfs-write"]["rto"]["max"]["s"];
+    assert_eq!(number(longest), number(&cells[1]["rto"]["s"]));
     assert!(status == 0 && summary["assessment"]["recommendation"].is_null());
     assert!(
         text.contains("What each step up from single buys") && text.lines().count() < 30,
@@ -145,7 +143,7 @@ fn recommends_the_cheapest_design_that_meets_the_targets() {
     assert!(status == 0 && text.starts_with("Recommended: cold,"), "{text}");
     assert_eq!(answer["by_class"], json!([{ "class": "site", "design": "cold", "firm": false }]));
     assert_eq!(number(&answer["designs"][0]["misses"][0]["by_s"]), 20.0 * DAY + RESTORE);
-    assert_eq!(summary["decision"]["advice"][0]["architecture"], "cold");
+    assert_eq!(answer["design"], "cold");
     let changes = json!({
         "assumption": "stored-data", "factor": 1.25, "class": null, "from": "cold", "to": "warm",
     });

@@ -8,8 +8,6 @@ use hadr_campaign::Evaluation;
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::compare::{Cell, Comparison};
 use hadr_campaign::decision::Decision;
-use hadr_campaign::level::level;
-use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::{
     CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
     Summary,
@@ -19,16 +17,13 @@ use hadr_core::engine::time::SimDuration;
 use hadr_systems::notes::harms;
 use serde_json::{Map, Value, json};
 
-use crate::format::decimal::{maybe, ratio, seconds, signed};
+use crate::format::decimal::{ratio, seconds, signed};
 use crate::run::json::{destroyed, hex};
 
 /// `summary.json`: the statistics and their assessment.
 pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
     let mut document = summary(statistics);
     for (at, (cell, assessed)) in statistics.cells.iter().zip(&assessment.cells).enumerate() {
-        if assessed.rto == Some(Figure::UNKNOWN) || assessed.rpo == Some(Figure::PERMANENT) {
-            document["cells"][at]["level"] = Value::Null;
-        }
         for service in cell.services.iter().filter(|_| assessed.loss_within_target) {
             let severity = service.by_time().name().into();
             document["cells"][at]["services"][&service.name]["severity"] = severity;
@@ -199,36 +194,9 @@ fn decision(decision: &Decision) -> Value {
             "beaten": choice.beaten,
         })
     });
-    let advice = decision.advice.iter().map(|recommendation| {
-        json!({
-            "why": recommendation.why.name(),
-            "architecture": recommendation.architecture,
-            "mostly": recommendation.mostly,
-            "look": recommendation.look,
-            "stays_away": recommendation.stays_away.iter().map(|(service, disaster)| {
-                json!({ "service": service, "disaster": disaster })
-            }).collect::<Vec<_>>(),
-            "loses": recommendation.loses,
-            "spared": recommendation.spared,
-            "unrated": recommendation.unrated,
-            "unless": recommendation.unless.as_ref().map(|unless| json!({
-                "disaster": unless.disaster,
-                "rarer": unless.rarer,
-                "factor_tenths": unless.tenths,
-                "architecture": unless.architecture,
-            })),
-            "lead": recommendation.lead.as_ref().map(|lead| json!({
-                "over": lead.over,
-                "by_s": seconds(lead.by),
-                "give_or_take_s": maybe(lead.give_or_take),
-                "may_be_chance": lead.may_be_chance(),
-            })),
-        })
-    });
     json!({
         "currency": decision.currency,
         "choices": choices.collect::<Vec<_>>(),
-        "advice": advice.collect::<Vec<_>>(),
         "unshared": decision.unshared,
         "unstruck": decision.unstruck,
         "no_objectives": decision.no_objectives,
@@ -257,7 +225,6 @@ pub(crate) fn cell(cell: &CellSummary) -> Value {
         "architecture": cell.architecture,
         "disaster": cell.disaster,
         "not_applicable": cell.not_applicable,
-        "level": level(cell),
         "services": services,
         "split_brain": split_brain,
         "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({

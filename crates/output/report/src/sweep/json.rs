@@ -12,8 +12,6 @@ pub fn document(results: &SweepResults<'_>) -> Value {
         let values = values.iter().map(|value| json!(value));
         let mut cell = cell(statistics);
         cell["parameters"] = Map::from_iter(parameters.paths.iter().cloned().zip(values)).into();
-        // Deprecated in comparisons.
-        cell.as_object_mut().and_then(|fields| fields.remove("level"));
         cell
     });
 
