@@ -19,7 +19,7 @@ use std::time::Instant;
 use hadr_campaign::cost::annual_cost;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::assumptions::price_list::PriceList;
 use plotters::prelude::*;
 
 const EVENTS: u64 = 500_000;
@@ -57,10 +57,13 @@ fn rack_loss(design: &str, datanodes: &str) -> f64 {
 /// Annual cost in millions, at the default prices.
 fn price(design: &str, stored_tb: u32) -> f64 {
     let design = cases::scenario(&format!("{SITES}/{design}"), &[], &Registry::builtin());
-    let mut prices = Prices::read(PRICES).expect("ours");
+    let mut prices = PriceList::default();
     let data = &mut prices.data;
-    data.written_tb_a_day = (data.written_tb_a_day * stored_tb).div_ceil(data.stored_tb);
+    let stored_tb = f64::from(stored_tb);
+    data.written_tb_per_day = (data.written_tb_per_day * stored_tb / data.stored_tb).ceil();
     data.stored_tb = stored_tb;
+    // The links grow with the daily change.
+    data.replication_gbit_s = None;
     annual_cost(&design, &prices).a_year as f64 / 1e6
 }
 

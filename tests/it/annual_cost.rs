@@ -2,7 +2,8 @@
 
 use hadr_campaign::cost::annual_cost;
 use hadr_core::model::Registry;
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::assumptions::price_list::PriceList;
+use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
 const NO_SPARES: &str = "[data]\nfailover_capacity_percent = 0";
@@ -38,10 +39,12 @@ fn design(site_count: usize, more: &str) -> Scenario {
     }
 }
 
-/// The default prices, for 1,000 TB that change by 10 TB a day.
-fn prices() -> Prices {
-    let mut prices = Prices::read(PRICES).expect("ours");
-    (prices.data.stored_tb, prices.data.written_tb_a_day) = (1_000, 10);
+/// The default prices, for 1,000 TB that change by 10 TB a day, with links sized for that change.
+fn prices() -> PriceList {
+    let mut prices = PriceList::default();
+    prices.data.stored_tb = 1_000.0;
+    prices.data.written_tb_per_day = 10.0;
+    prices.data.replication_gbit_s = None;
     prices
 }
 
@@ -167,10 +170,10 @@ fn automatic_site_failover_needs_staff() {
 
 #[test]
 fn rejects_invalid_prices() {
-    let error = Prices::read(&PRICES.replace("mwh", "kwh")).expect_err("there is no kwh");
+    let error = PriceList::read(&PRICES.replace("mwh", "kwh")).expect_err("there is no kwh");
     assert!(error.contains("kwh") && error.contains("line"), "{error}");
     let error =
-        Prices::read(&PRICES.replace("capacity_tb = 120", "capacity_tb = 0")).expect_err("none");
+        PriceList::read(&PRICES.replace("capacity_tb = 120", "capacity_tb = 0")).expect_err("none");
     assert!(error.contains("line") && error.contains("capacity_tb = 0"), "{error}");
     assert!(error.ends_with("expected a number from 0.001 to 1000000"), "{error}");
 }

@@ -6,7 +6,6 @@ use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel};
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
 use hadr_scenario::model::ProcessSpec;
 
 use super::backups::{DATA, DAY, HOUR};
@@ -83,8 +82,7 @@ fn only_an_enabled_mirror_of_the_lost_cluster_is_a_copy() {
 
 #[test]
 fn mirrored_kafka_cluster_needs_staff() {
-    let (loss, prices) =
-        (SiteLoss::of(&design(KAFKA, EmptyStandby)), Prices::read(PRICES).unwrap());
+    let (loss, prices) = (SiteLoss::of(&design(KAFKA, EmptyStandby)), PriceList::default());
     let [off, on] = ["false", "true"].map(|value| {
         annual_cost(&loss.with("mirrormaker", "remote", &[("enabled", value)]), &prices)
     });

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::{PriceList, Server};
-use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
@@ -256,9 +255,8 @@ pub(crate) fn count(items: usize) -> f64 {
 }
 
 /// Computes the annual cost of a design.
-pub fn annual_cost(design: &Scenario, prices: &Prices) -> AnnualCost {
-    let prices = PriceList::from(prices);
-    itemized_cost(design, &prices, &Volumes::of(design, &prices)).0
+pub fn annual_cost(design: &Scenario, prices: &PriceList) -> AnnualCost {
+    itemized_cost(design, prices, &Volumes::of(design, prices)).0
 }
 
 pub(crate) fn itemized_cost(
