@@ -5,7 +5,6 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, value_parser};
-use hadr_campaign::Evaluation;
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
@@ -331,12 +330,12 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let results = driver.conclude(&comparison, &prices).map_err(Failure::from);
     let results = args.ci.report_on_error(results, first_file, args.reproduce())?;
 
-    let Evaluation { summary, assessment, .. } = &results.evaluation;
-    let screened = screening::screen_designs(args, (&grid, summary), &registry)?;
-    let inputs = PageInputs { screened, ..driver.page_inputs(&results.evaluation)? };
-    let verdict = compare_gate::headline(args, summary, assessment, &grid.designs);
+    let assessment = &results.assessment;
+    let screened = screening::screen_designs(args, (&grid, &assessment.statistics), &registry)?;
+    let inputs = PageInputs { screened, ..driver.page_inputs(&results)? };
+    let verdict = compare_gate::headline(args, assessment, &grid.designs);
     report(args, &results, &inputs, &verdict, &registry)?;
-    compare_gate::report(args, summary, assessment, &grid.designs, &vocabulary)
+    compare_gate::report(args, assessment, &grid.designs, &vocabulary)
 }
 
 /// Warns that `hadr compare` without arguments takes long, before the first run starts.
@@ -360,7 +359,7 @@ fn report(
     verdict: &str,
     registry: &Registry,
 ) -> Outcome {
-    let Evaluation { comparison, assessment, .. } = &results.evaluation;
+    let assessment = &results.assessment;
     let is_text_shown = args.output.format == Format::Text && !args.output.style.quiet;
     if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
@@ -370,7 +369,7 @@ fn report(
     }
 
     let document = &args.parts.labelled(results.json());
-    let manifest = json::manifest(comparison, &model_versions(registry), &results.reproduce);
+    let manifest = json::manifest(&results.runs, &model_versions(registry), &results.reproduce);
     let mut manifest = args.parts.self_contained(manifest);
     if args.precision.is_some() {
         args.stopping.write_to(&mut manifest);

@@ -19,26 +19,20 @@ use crate::compare::grid::{BASELINE, LoadedDesign};
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 
-fn evaluate(
-    args: &CompareArgs,
-    summary: &Summary,
-    assessment: &Assessment,
-    designs: &[LoadedDesign],
-) -> Gate {
+fn evaluate(args: &CompareArgs, assessment: &Assessment, designs: &[LoadedDesign]) -> Gate {
     let scenarios = designs.iter().map(|design| &design.scenario);
-    Gate::evaluate(summary, scenarios, &args.fail_if_worse, was_interrupted())
-        .with_targets(assessment)
+    Gate::evaluate(assessment, scenarios, &args.fail_if_worse, was_interrupted())
 }
 
 /// The opening of the screen of a gate: its verdict, and what decided it. It is empty if there is
 /// neither a baseline nor an objective.
 pub(super) fn headline(
     args: &CompareArgs,
-    summary: &Summary,
     assessment: &Assessment,
     designs: &[LoadedDesign],
 ) -> String {
-    let gate = evaluate(args, summary, assessment, designs);
+    let summary = &assessment.statistics;
+    let gate = evaluate(args, assessment, designs);
     let (held, open): (Vec<_>, Vec<_>) =
         gate.judgements.iter().partition(|it| it.worse == Some(false));
     let open = open.into_iter().map(|it| {
@@ -66,12 +60,12 @@ pub(super) fn headline(
 /// comparison is inconclusive.
 pub(super) fn report(
     args: &CompareArgs,
-    summary: &Summary,
     assessment: &Assessment,
     designs: &[LoadedDesign],
     vocabulary: &Vocabulary,
 ) -> Outcome {
-    let gate = evaluate(args, summary, assessment, designs);
+    let summary = &assessment.statistics;
+    let gate = evaluate(args, assessment, designs);
     let comparisons = &gate.judgements;
     let mut all = objectives(summary, designs);
     all.extend(ci::targets(assessment, &designs[0].file));

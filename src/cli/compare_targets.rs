@@ -144,8 +144,7 @@ fn amount(text: &str) -> Result<f64, String> {
     amount.ok_or_else(|| "expected a number from 0 to 1e12, such as 50000".to_owned())
 }
 
-/// Earlier releases applied `--rto` to the full recovery, so a CI job that shows no text must still
-/// learn that its gate passes only at the service level.
+/// A CI job that shows no text must still learn that its gate passes only at the service level.
 pub(super) fn warn_about_full_recovery(notes: &Notes, designs: usize) {
     for note in notes.of_kind(NoteKind::FullRecovery).filter(|note| note.affects_answer) {
         print_stderr(&format!("warning: {}", sentence(note, designs)));

@@ -6,7 +6,7 @@ use hadr_campaign::assessment::Study;
 use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::precision::Sample;
 use hadr_campaign::shard::ShardIndex;
-use hadr_campaign::{Evaluator, Timelines, add_runs, assess_study, summarise};
+use hadr_campaign::{Assessed, Evaluator, Timelines, add_runs, assess_study};
 use hadr_core::model::Registry;
 use hadr_report::compare::notes::of_assessment;
 use hadr_report::compare::results::CompareResults;
@@ -108,7 +108,7 @@ impl<'a> Driver<'a> {
         let study = Study {
             comparison,
             scenarios: &grid.scenarios,
-            commands: &grid.commands,
+            commands: &[], // TEMP: delete with `Study::commands`.
             designs: grid.designs.iter().map(|design| &design.scenario).collect(),
             disasters: &grid.disasters,
             prices,
@@ -128,17 +128,18 @@ impl<'a> Driver<'a> {
         if grid.disasters.is_empty() && study.designs.iter().all(|one| one.is_architecture()) {
             assessed.assessment.inject_command = Some(grid.inject_command(spec, &study.registry));
         }
-        let evaluation = summarise(&study, &assessed);
         let mut notes = Notes::of_study(&study, &assessed);
-        notes.extend(of_assessment(&assessed.assessment));
-        let is_audited = evaluation.summary.cells.iter().any(|cell| cell.is_audited());
-        if assessed.assessment.recommendation.is_some() && !is_audited {
+        let Assessed { assessment, reported, .. } = assessed;
+        notes.extend(of_assessment(&assessment));
+        let is_audited = assessment.statistics.cells.iter().any(|cell| cell.is_audited());
+        if assessment.recommendation.is_some() && !is_audited {
             let text = "no workload verifies its writes, so the recommendation ignores data loss";
             notes.extend([Note::new(NoteKind::Risk, text)]);
         }
         Ok(CompareResults {
             notes,
-            evaluation,
+            assessment,
+            runs: reported,
             mode: spec.mode.name(),
             modes: grid.modes(),
             commands: grid.commands.clone(),

@@ -14,7 +14,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use hadr_campaign::Evaluation;
 use hadr_campaign::Evaluator;
 pub use hadr_campaign::assessment::{Assessment, ClassTargets, Confidence, TargetVerdict, Targets};
 pub use hadr_campaign::compare::Comparison;
@@ -23,8 +22,10 @@ use hadr_campaign::precision::Sample;
 pub use hadr_campaign::recovery::{FailureClass, Figure, FigureKind};
 pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
-pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
+pub use hadr_campaign::summary::{CellSummary, RtoSummary, ServiceSummary, Summary};
+pub use hadr_campaign::{ByLevel, RtoLevel};
 use hadr_core::model::{Registry, System};
+use hadr_report::compare::results::CompareResults;
 
 use self::driver::Driver;
 use self::grid::Grid;
@@ -72,9 +73,7 @@ pub struct Compare {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct CompareReport {
-    /// RTO, RPO and split-brain statistics for each design and disaster, and recommendations.
-    pub summary: Summary,
-    /// RTO and RPO by failure class, risks, costs and the recommended design.
+    /// The statistics of each design and disaster, risks, costs and the recommended design.
     pub assessment: Assessment,
     /// Whether the designs meet their objectives and are no worse than the baseline.
     pub gate: Gate,
@@ -260,25 +259,23 @@ impl Compare {
         }
 
         let json = results.json();
-        let Evaluation { mut comparison, summary, assessment, .. } = results.evaluation;
+        let CompareResults { assessment, runs: mut comparison, reproduce, .. } = results;
         for (records, command) in comparison.records.iter_mut().zip(&grid.commands) {
             for record in records {
                 record.reproduce = format!("{command} --seed {}", record.seed);
             }
         }
         let designs = grid.designs.iter().map(|design| &design.scenario);
-        let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)
-            .with_targets(&assessment);
+        let gate = Gate::evaluate(&assessment, designs, &spec.fail_if_worse, was_interrupted);
         Ok(CompareReport {
             json,
-            summary,
             assessment,
             gate,
             comparison,
             is_precise,
             resumed_runs: checkpoint.as_ref().map_or(0, Checkpoint::resumed_runs),
             warnings: Vec::from_iter(grid.warning),
-            reproduce: results.reproduce,
+            reproduce,
         })
     }
 }

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use hadr_campaign::layout::{Layout, replication_links};
 use hadr_campaign::summary::{CellSummary, ExampleSeeds};
-use hadr_campaign::{Batch, Evaluation, Timelines};
+use hadr_campaign::{Batch, Timelines};
 use hadr_check::{CheckReport, Origin};
-use hadr_report::compare::results::PageInputs;
+use hadr_report::compare::results::{CompareResults, PageInputs};
 use hadr_runner::Record;
 use hadr_scenario::{Document, Loaded, Vocabulary, load};
 
@@ -19,7 +19,7 @@ use crate::load::design_overrides;
 
 impl Driver<'_> {
     /// Leaves the screening empty.
-    pub(crate) fn page_inputs(&self, evaluation: &Evaluation) -> Result<PageInputs, Error> {
+    pub(crate) fn page_inputs(&self, results: &CompareResults) -> Result<PageInputs, Error> {
         let vocabulary = Vocabulary::of(&self.replicator.evaluator.registry);
         let designs = self.grid.designs.iter();
         let checked = designs.clone().map(|design| {
@@ -30,21 +30,21 @@ impl Driver<'_> {
             designs: checked.collect::<Result<_, _>>()?,
             links: designs.map(|design| replication_links(&design.scenario)).collect(),
             disasters: disasters.map(|one| (one.name.clone(), one.about.clone())).collect(),
-            timelines: self.timelines(evaluation)?,
+            timelines: self.timelines(results)?,
             screened: Vec::new(),
         })
     }
 
     /// Runs whose timelines are neither in memory nor in the cache are simulated again.
-    fn timelines(&self, evaluation: &Evaluation) -> Result<Vec<Vec<Record>>, Error> {
-        let Evaluation { summary, comparison, .. } = evaluation;
+    fn timelines(&self, results: &CompareResults) -> Result<Vec<Vec<Record>>, Error> {
+        let summary = &results.assessment.statistics;
         // The runs of another release cannot be repeated.
         if self.spec.is_from_other_release {
             return Ok(vec![Vec::new(); summary.cells.len()]);
         }
         let shown = Vec::from_iter(summary.cells.iter().map(representative_seeds));
         let known = |cell: usize| {
-            let own = comparison.records[cell].iter();
+            let own = results.runs.records[cell].iter();
             let shown = &shown[cell];
             own.filter(move |run| shown.contains(&run.seed) && !run.timeline.is_empty())
         };

@@ -84,9 +84,9 @@ fn comparison_stops_at_requested_precision() {
     let folder = Folder::new();
     let compare = Compare::of(design_and_disaster(&folder)).runs(25);
     let [coarse, fine] = [50, 1].map(|percent| compare.clone().precision(percent).run().unwrap());
-    assert_eq!((coarse.summary.runs, coarse.is_precise), (20, Some(true)));
-    assert_eq!((fine.summary.runs, fine.is_precise), (25, Some(false)));
-    assert_eq!(fine.summary, compare.run().unwrap().summary);
+    assert_eq!((coarse.assessment.statistics.runs, coarse.is_precise), (20, Some(true)));
+    assert_eq!((fine.assessment.statistics.runs, fine.is_precise), (25, Some(false)));
+    assert_eq!(fine.assessment.statistics, compare.run().unwrap().assessment.statistics);
 }
 
 #[test]
@@ -100,7 +100,10 @@ fn stopped_comparison_resumes() {
     let stopping = compare.clone().stop_on(stop.clone());
     let stopping = stopping.on_progress(move |runs| stop.store(2 <= runs, Ordering::Relaxed));
     let stopped = stopping.run().unwrap();
-    assert_eq!((stopped.summary.runs, stopped.gate.outcome), (2, GateOutcome::Interrupted));
+    assert_eq!(
+        (stopped.assessment.statistics.runs, stopped.gate.outcome),
+        (2, GateOutcome::Interrupted)
+    );
 
     let resumed = compare.run().unwrap();
     assert_eq!((resumed.resumed_runs, resumed.gate.outcome), (2, GateOutcome::Passed));

@@ -111,7 +111,7 @@ fn example_rule_ignores_bursts_and_survives_fuzzing() {
     let files = [DESIGN, EXAMPLE, "builtin/disasters/research/load-burst.toml"];
     let compare = Compare::of(files).with(my_predictor::MINE).set(THRESHOLD_92).runs(1);
     let report = compare.set("run.horizon=4m").run().expect("committed scenarios");
-    let cells = report.summary.cells.iter();
+    let cells = report.assessment.statistics.cells.iter();
     let has_failover = cells.map(|cell| cell.failovers.is_some_and(|[.., most]| 0 < most));
     assert_eq!(Vec::from_iter(has_failover), [true, false]);
     assert_eq!(alarm_and_pause(&run(EXAMPLE, SLOW_HOST, &[])), [true, false]);

@@ -3,11 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use hadr_runner::objectives::Objectives;
+use hadr_runner::record::Violation;
 use hadr_runner::{Prefix, Record, Sequel};
 use hadr_scenario::Scenario;
 
 use crate::evaluator::Evaluator;
 use crate::recovery::{RecoveryModel, Verification};
+use crate::rto_level::{ByLevel, RtoLevel};
 
 /// What the [evaluator](crate::evaluator::Evaluator) runs, and what figures are computed from.
 pub struct Case {
@@ -20,24 +23,22 @@ pub struct Case {
 /// [Verified](RecoveryModel::verified) runs. They do not depend on data volumes or prices.
 #[derive(Clone, Default)]
 pub struct CellRuns {
-    records: Vec<Record>,
-    /// The same runs [at the service level](Record::at_service_level).
-    restated: Vec<Record>,
+    records: ByLevel<Vec<Record>>,
     verification: Verification,
 }
 
 impl CellRuns {
     pub const fn count(&self) -> usize {
-        self.records.len()
+        self.records.full_recovery.len()
     }
 
     /// In the order of their seeds.
     pub fn records(&self) -> &[Record] {
-        &self.records
+        &self.records.full_recovery
     }
 
-    pub(crate) fn at_level(&self, is_full_recovery: bool) -> &[Record] {
-        if is_full_recovery { &self.records } else { &self.restated }
+    pub(crate) fn at_level(&self, level: RtoLevel) -> &[Record] {
+        &self.records[level]
     }
 }
 
@@ -61,7 +62,7 @@ impl Case {
         };
         let mut roles = BTreeSet::new();
         for (index, _) in faults.iter().enumerate().filter(|(_, fault)| !fault.is_setup()) {
-            let injected = self.runs.records.iter().filter_map(|run| run.faults.get(index));
+            let injected = self.runs.records().iter().filter_map(|run| run.faults.get(index));
             let names = BTreeSet::from_iter(injected.flat_map(|it| it.target.split([' ', ','])));
             let (hit, others): (Vec<_>, Vec<_>) = topology.processes.iter().partition(|process| {
                 let host = &topology.hosts[process.host];
@@ -71,6 +72,18 @@ impl Case {
             roles.extend(affected.into_iter().map(|process| process.role.clone()));
         }
         roles
+    }
+
+    /// The objectives that are missed once each RTO and RPO is replaced by its estimate, which
+    /// assumes the worst moment of the copy cycle.
+    ///
+    /// Call this only if the runs meet them: an assumed repair must not hide a miss.
+    pub(crate) fn missed_by_estimates(&self, objectives: &Objectives) -> Vec<Violation> {
+        if objectives.objectives.is_empty() {
+            return Vec::new();
+        }
+        let estimated = self.runs.records().iter().map(|record| self.model.estimated_run(record));
+        objectives.of_design(&Vec::from_iter(estimated)).0
     }
 
     /// Verifies the run that follows `runs`, and adds it to them.
@@ -90,8 +103,8 @@ impl Case {
             }
             None => record,
         };
-        runs.restated.push(record.at_service_level());
-        runs.records.push(record);
+        runs.records.service.push(record.at_service_level());
+        runs.records.full_recovery.push(record);
     }
 
     /// An empty list for the runs that follow this case's, to be [appended](Self::append).
@@ -101,8 +114,8 @@ impl Case {
 
     pub(crate) fn append(&mut self, new: CellRuns) {
         self.model.is_cut_short = new.verification.is_cut_short;
-        self.runs.records.extend(new.records);
-        self.runs.restated.extend(new.restated);
+        self.runs.records.full_recovery.extend(new.records.full_recovery);
+        self.runs.records.service.extend(new.records.service);
         self.runs.verification = new.verification;
     }
 }

@@ -8,7 +8,6 @@ use hadr_scenario::Scenario;
 
 use crate::assessment::Assessment;
 use crate::regression::{Criterion, Judgement, judge, unmatched};
-use crate::summary::Summary;
 
 /// The outcome of a comparison, with the evidence for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,26 +58,15 @@ impl GateOutcome {
 }
 
 impl Gate {
-    /// Also requires that some design meets the RTO and RPO targets.
-    #[must_use]
-    pub fn with_targets(mut self, assessment: &Assessment) -> Gate {
-        self.outcome = match (assessment.meets_targets(), self.outcome) {
-            (_, kept @ (GateOutcome::Regressed | GateOutcome::Interrupted)) => kept,
-            (Some(false), _) => GateOutcome::ObjectiveMissed,
-            (None, GateOutcome::Passed) => GateOutcome::ObjectiveUndecided,
-            (_, kept) => kept,
-        };
-        self
-    }
-
-    /// Evaluates the objectives of `designs`, and compares each design with the first on
-    /// `criteria`.
+    /// Evaluates the RTO and RPO targets and the objectives of `designs`, and compares each design
+    /// with the first on `criteria`.
     pub fn evaluate<'a>(
-        summary: &Summary,
+        assessment: &Assessment,
         designs: impl IntoIterator<Item = &'a Scenario>,
         criteria: &[Criterion],
         was_interrupted: bool,
     ) -> Gate {
+        let summary = &assessment.statistics;
         let mut judgements = judge(summary, criteria);
         judgements.extend(unmatched(summary, criteria));
         let is_baseline_unmatched = judgements.is_empty() && !criteria.is_empty();
@@ -98,6 +86,14 @@ impl Gate {
                 GateOutcome::NotEvaluated
             }
             Verdict::Passed => GateOutcome::Passed,
+        };
+
+        // An interrupted comparison has too few runs to show that no design meets the targets.
+        let outcome = match (assessment.meets_targets(), outcome) {
+            (_, kept @ (GateOutcome::Regressed | GateOutcome::Interrupted)) => kept,
+            (Some(false), _) => GateOutcome::ObjectiveMissed,
+            (None, GateOutcome::Passed) => GateOutcome::ObjectiveUndecided,
+            (_, kept) => kept,
         };
         Gate { outcome, judgements, unevaluated_designs, is_baseline_unmatched }
     }

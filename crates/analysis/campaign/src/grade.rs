@@ -1,4 +1,4 @@
-//! The severity of a split brain. Released fields store it as a number.
+//! The severity of a split brain. Output files give it as a number.
 
 use hadr_runner::Record;
 use serde::{Serialize, Serializer};

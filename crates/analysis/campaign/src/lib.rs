@@ -4,15 +4,11 @@
 
 pub mod assessment;
 mod backup_volumes;
-mod bad_year;
 mod case;
 pub mod compare;
 pub mod control;
 pub mod cost;
-pub mod decision;
-mod downtime;
 pub mod drill;
-mod evaluation;
 mod evaluator;
 pub mod expect;
 mod facts;
@@ -22,14 +18,13 @@ pub mod fuzz;
 pub mod gate;
 mod grade;
 pub mod layout;
-pub mod lead;
-pub mod level;
 pub mod long_horizon;
 pub mod pool;
 pub mod precision;
 mod pricing;
 pub mod recovery;
 pub mod regression;
+mod rto_level;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod screen;
@@ -40,7 +35,7 @@ pub mod summary;
 pub mod sweep;
 pub mod validate;
 mod volumes;
-pub mod year;
+mod year;
 
 pub use assessment::evaluate::{Assessed, assess_study};
 pub use assessment::figures::{
@@ -51,8 +46,6 @@ pub use assessment::slowness::slow_until_repair;
 pub use assessment::untested::{add_untested_services, untested_systems};
 pub use backup_volumes::backup_size_tb;
 pub use case::{Case, CellRuns};
-pub use evaluation::Evaluation;
-pub use evaluation::summarise;
 pub use evaluator::{Batch, Evaluator, Progress, SavedRuns, Timelines, is_sparse_by_default};
 pub use facts::{BuiltinFacts, Facts, Services};
 pub use failover_time::{ClientWait, FailoverSummary, failover_time};
@@ -69,4 +62,5 @@ pub use recovery::forced_start::ForcedCommand;
 pub use recovery::stores::{
     DATABASE, Finder, Group, HDFS, Link, STREAM_LAG, Schedule, Snapshots, Store,
 };
+pub use rto_level::{ByLevel, RtoLevel};
 pub use volumes::{COPY_GBIT_S, RESTORE_GBIT_S, seconds, transfer_time, whole};

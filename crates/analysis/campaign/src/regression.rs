@@ -4,10 +4,10 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::agreement::{Count, fisher};
 use hadr_measure::interval::{Share, rare};
-use hadr_measure::quantile::Level;
+use hadr_measure::quantile::{Level, quantile};
 use hadr_runner::Record;
 
-use super::summary::{CellSummary, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Summary};
+use super::summary::{CellSummary, ResourceSummary, Rpo, Rto, ServiceSummary, Summary};
 
 /// A metric that must not regress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -186,9 +186,9 @@ fn compare(criterion: Criterion, old: &CellSummary, new: &CellSummary) -> Vec<Co
     let services = new.services.iter().filter_map(|new| {
         let old = old.services.iter().find(|old| old.name == new.name)?;
         let (worse, message) = match criterion {
-            Criterion::RtoP50 => compare_rto(old, new, Level::MEDIAN, |service| service.rto.p50),
-            Criterion::RtoP95 => compare_rto(old, new, Level::P95, |service| service.rto.p95),
-            Criterion::RtoP99 => compare_rto(old, new, Level::P99, |service| service.rto.p99),
+            Criterion::RtoP50 => compare_rto(old, new, Level::MEDIAN),
+            Criterion::RtoP95 => compare_rto(old, new, Level::P95),
+            Criterion::RtoP99 => compare_rto(old, new, Level::P99),
             Criterion::Rpo | Criterion::SplitBrain => compare_loss(old, new),
         };
         Some((new.name.clone(), worse, message))
@@ -215,14 +215,11 @@ fn at_least_grade(resource: &ResourceSummary, grade: usize) -> Share {
 
 /// A quantile regresses if the confidence intervals do not overlap. Not recovering is the worst
 /// value.
-fn compare_rto(
-    old: &ServiceSummary,
-    new: &ServiceSummary,
-    level: Level,
-    quantile: fn(&ServiceSummary) -> Option<Quantile<Rto>>,
-) -> (Option<bool>, String) {
-    let [never_before, never] = [old, new].map(|service| rare(service.censored, service.runs));
-    let (Some(old), Some(now)) = (quantile(old), quantile(new)) else {
+fn compare_rto(old: &ServiceSummary, new: &ServiceSummary, level: Level) -> (Option<bool>, String) {
+    let [never_before, never] =
+        [old, new].map(|service| rare(service.full_recovery().censored, service.runs));
+    let quantiles = [old, new].map(|service| quantile(&service.full_recovery().rto.sorted, level));
+    let [Some(old), Some(now)] = quantiles else {
         let (runs, min_runs) = (new.runs, level.sample_min());
         return (
             None,
@@ -427,22 +424,14 @@ mod tests {
             }
             summarize(&comparison).cells.remove(1).services.remove(0)
         };
-        let worse = |(seconds, never)| {
-            compare_rto(&lasting(7, 1), &lasting(seconds, never), Level::P95, |service| {
-                service.rto.p95
-            })
-            .0
-        };
+        let worse =
+            |(seconds, never)| compare_rto(&lasting(7, 1), &lasting(seconds, never), Level::P95).0;
         assert_eq!([(7, 1), (300, 0), (7, 60)].map(worse), [Some(false), None, Some(true)]);
         // A regression is detected even if the baseline's quantile is censored.
-        let worse = |never| {
-            compare_rto(&lasting(7, 6), &lasting(7, never), Level::P95, |service| service.rto.p95).0
-        };
+        let worse = |never| compare_rto(&lasting(7, 6), &lasting(7, never), Level::P95).0;
         assert_eq!([7, 60].map(worse), [Some(false), Some(true)]);
         // The result is undecided if the baseline's runs ended before the other design recovered.
-        let worse = |s| {
-            compare_rto(&lasting(90, 60), &lasting(s, 0), Level::P95, |service| service.rto.p95).0
-        };
+        let worse = |s| compare_rto(&lasting(90, 60), &lasting(s, 0), Level::P95).0;
         assert_eq!([60, 300].map(worse), [Some(false), None]);
     }
 

@@ -10,7 +10,7 @@ use hadr_scenario::model::{Bound, Measure, Objective, Statistic};
 
 use super::compare::{Cell, Comparison, Plan};
 
-const DESIGNS: [&str; 3] = ["tutorial-sshfence", "qjm-stock", "nfs-unfenced"];
+pub(crate) const DESIGNS: [&str; 3] = ["tutorial-sshfence", "qjm-stock", "nfs-unfenced"];
 const DISASTERS: [&str; 2] = ["nn-host-power-loss", "jn-majority-loss"];
 
 /// A comparison with `runs` replications.

@@ -1,6 +1,6 @@
 //! Statistics of a comparison: quantiles, proportions, mean phase durations and paired differences.
 //!
-//! These are the data behind the `hadr.compare/1` output.
+//! They need nothing but records, so sweeps and the stopping rule use them too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,8 @@ use hadr_oracle::{Gap, Verdict, Violation};
 pub use hadr_runner::record::Rto;
 use hadr_runner::record::{Record, ServiceRecord};
 
-use super::compare::{Comparison, counted_runs};
-use super::decision::Decision;
-use super::year::{Year, years};
+use crate::compare::{Cell, Comparison, counted_runs};
+use crate::rto_level::ByLevel;
 
 /// The RPO of one run. Unaudited runs sort last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,7 +43,7 @@ pub struct Spread<T> {
 }
 
 /// The statistics of a comparison.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Summary {
     /// Seed of the first replication.
     pub root: u64,
@@ -52,12 +51,24 @@ pub struct Summary {
     pub runs: u64,
     /// In the plan's order.
     pub cells: Vec<CellSummary>,
-    /// Annual figures per design. Empty if no disaster has a rate.
-    pub years: Vec<Year>,
-    /// Recommendations. `None` without annual figures or prices.
-    pub decision: Option<Decision>,
     /// Every architecture against the first one, disaster by disaster.
     pub paired: Vec<PairSummary>,
+    // TEMP: src/cli/screening.rs must read `DesignAssessment::years`, and hypothetical.rs must stop
+    // marking these two fields. Then delete them and the two types below.
+    pub years: Vec<TempYear>,
+    pub decision: Option<TempDecision>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct TempYear {
+    pub architecture: String,
+    pub away: SimDuration,
+    pub mostly: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct TempDecision {
+    pub choices: Vec<TempYear>,
 }
 
 /// One architecture under one disaster.
@@ -97,18 +108,13 @@ pub struct ServiceSummary {
     /// For example `hdfs-meta-write`.
     pub name: String,
     pub runs: u64,
-    /// Runs that ended within an outage.
-    pub censored: u64,
+    pub recovery: ByLevel<RtoSummary>,
     /// Intermittent outages: runs with an RTO of at least a minute during most of which the service
     /// was up. A late outage is still dated from the fault.
     pub fitful: u64,
     /// Partial outages: other runs with such an RTO, in which every gap between acknowledgements
     /// was below a tenth of it.
     pub partial: u64,
-    /// Runs with an outage.
-    pub noticed: Share,
-    /// Over all runs, counting zero if there was no outage.
-    pub rto: Spread<Rto>,
     /// Over the runs with acknowledged writes.
     pub rpo: Spread<Rpo>,
     /// Like `rpo`, but including writes lost after the fault.
@@ -133,6 +139,17 @@ pub struct ServiceSummary {
     pub survival: Vec<Step>,
     /// Seeds of representative runs.
     pub shown_by: ExampleSeeds,
+}
+
+/// The recovery times of one service in one cell, at one level.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RtoSummary {
+    /// Over all runs, counting zero if there was no outage.
+    pub rto: Spread<Rto>,
+    /// Runs with an outage, out of all runs.
+    pub noticed: Share,
+    /// Runs that ended within an outage.
+    pub censored: u64,
 }
 
 /// The first seed that exhibits each statistic.
@@ -181,11 +198,36 @@ pub struct PairSummary {
 }
 
 impl Summary {
+    /// `at_service_level` gives the runs of the cell with an index at that level.
+    pub(crate) fn of(
+        comparison: &Comparison,
+        at_service_level: impl Fn(usize) -> Vec<Record>,
+    ) -> Summary {
+        let cells = comparison.plan.cells.iter().zip(&comparison.records).enumerate();
+        let cells = cells.map(|(index, (cell, records))| {
+            let restated = at_service_level(index);
+            CellSummary::of(cell, ByLevel { service: &restated, full_recovery: records })
+        });
+        Summary {
+            root: comparison.plan.root,
+            runs: comparison.plan.runs,
+            cells: cells.collect(),
+            paired: paired(comparison),
+            ..Summary::default() // TEMP: delete with `years` and `decision`.
+        }
+    }
+
+    /// Whether the cells differ in their failover counts.
+    pub fn failovers_differ(&self) -> bool {
+        let counts = self.cells.iter().filter_map(|cell| cell.failovers);
+        1 < BTreeSet::from_iter(counts).len()
+    }
+
     /// Returns (censored, total) recoveries, counting one per run and service.
     pub fn censored_recoveries(&self) -> (u64, u64) {
         let services = || self.cells.iter().flat_map(|cell| &cell.services);
         (
-            services().map(|service| service.censored).sum(),
+            services().map(|service| service.full_recovery().censored).sum(),
             services().map(|service| service.runs).sum(),
         )
     }
@@ -218,7 +260,58 @@ impl<T: Ord + Copy> Spread<T> {
     }
 }
 
+impl RtoSummary {
+    fn of(records: &[Record], service: &str) -> RtoSummary {
+        let measures = Vec::from_iter(of_service(records, service).map(|own| &own.measure));
+        let rtos = measures.iter().map(|measure| measure.rto);
+        let mut rto = Spread::of(rtos.clone());
+        // A censored RTO sorts last but may be shorter than a completed one.
+        if let Some(Rto::LongerThan(span)) = &mut rto.max {
+            *span = rtos.clone().map(Rto::span).fold(*span, SimDuration::max);
+        }
+        let outages = measures.iter().filter(|measure| measure.worst.is_some()).count();
+        RtoSummary {
+            rto,
+            noticed: interval::rare(outages as u64, measures.len() as u64),
+            censored: rtos.filter(|rto| rto.censored()).count() as u64,
+        }
+    }
+}
+
+impl ServiceSummary {
+    /// The level that all other fields refer to.
+    pub const fn full_recovery(&self) -> &RtoSummary {
+        &self.recovery.full_recovery
+    }
+}
+
 impl CellSummary {
+    fn of(cell: &Cell, by_level: ByLevel<&[Record]>) -> CellSummary {
+        let records = by_level.full_recovery;
+        let count = |predicate: fn(&Record) -> bool| {
+            records.iter().filter(|record| predicate(record)).count() as u64
+        };
+        let (missed, undecided) = match records.is_empty() {
+            true => (Vec::new(), Vec::new()),
+            false => cell.asked.of_design(records),
+        };
+        CellSummary {
+            missed,
+            undecided,
+            architecture: cell.architecture.clone(),
+            disaster: cell.disaster.clone(),
+            not_applicable: cell.scenario.as_ref().err().cloned(),
+            services: services(records).map(|name| service(by_level, name)).collect(),
+            split_brain: resources(records),
+            failovers: failovers(records),
+            broken: violated_properties(records),
+            unharmed: count(Record::faults_were_ineffective),
+            passed: count(|record| matches!(record.verdict(), Verdict::Passed)),
+            violated: count(|record| matches!(record.verdict(), Verdict::Violated(_))),
+            inconclusive: count(|record| matches!(record.verdict(), Verdict::Inconclusive(_))),
+        }
+    }
+
     /// The number of runs, including those that the statistics exclude.
     pub const fn runs(&self) -> u64 {
         self.passed + self.violated + self.inconclusive
@@ -257,42 +350,11 @@ impl Rpo {
     }
 }
 
-/// Computes the statistics of a comparison.
+/// Computes the statistics of the runs as they are.
 pub fn summarize(comparison: &Comparison) -> Summary {
-    let cells = comparison.plan.cells.iter().zip(&comparison.records);
-    let cells = cells.map(|(cell, records)| {
-        let count = |predicate: fn(&Verdict) -> bool| {
-            records.iter().filter(|record| predicate(&record.verdict())).count() as u64
-        };
-        let (missed, undecided) = match records.is_empty() {
-            true => (Vec::new(), Vec::new()),
-            false => cell.asked.of_design(records),
-        };
-        CellSummary {
-            missed,
-            undecided,
-            architecture: cell.architecture.clone(),
-            disaster: cell.disaster.clone(),
-            not_applicable: cell.scenario.as_ref().err().cloned(),
-            services: services(records).map(|name| service(records, name)).collect(),
-            split_brain: resources(records),
-            failovers: failovers(records),
-            broken: violated_properties(records),
-            unharmed: records.iter().filter(|record| record.faults_were_ineffective()).count()
-                as u64,
-            passed: count(|verdict| matches!(verdict, Verdict::Passed)),
-            violated: count(|verdict| matches!(verdict, Verdict::Violated(_))),
-            inconclusive: count(|verdict| matches!(verdict, Verdict::Inconclusive(_))),
-        }
-    });
-    Summary {
-        root: comparison.plan.root,
-        runs: comparison.plan.runs,
-        cells: cells.collect(),
-        years: years(comparison),
-        decision: None,
-        paired: paired(comparison),
-    }
+    Summary::of(comparison, |index| {
+        comparison.records[index].iter().map(Record::at_service_level).collect()
+    })
 }
 
 fn failovers(records: &[Record]) -> Option<[usize; 3]> {
@@ -301,14 +363,6 @@ fn failovers(records: &[Record]) -> Option<[usize; 3]> {
     counts.sort_unstable();
     let last = counts.len().checked_sub(1)?;
     Some([0, last / 2, last].map(|at| counts[at]))
-}
-
-impl Summary {
-    /// Whether the cells differ in their failover counts.
-    pub fn failovers_differ(&self) -> bool {
-        let counts = self.cells.iter().filter_map(|cell| cell.failovers);
-        1 < BTreeSet::from_iter(counts).len()
-    }
 }
 
 fn violated_properties(records: &[Record]) -> BTreeMap<&'static str, (u64, u64)> {
@@ -336,7 +390,8 @@ fn of_service<'a>(records: &'a [Record], name: &'a str) -> impl Iterator<Item = 
         .filter(move |service| service.name == name)
 }
 
-fn service(records: &[Record], name: &str) -> ServiceSummary {
+fn service(by_level: ByLevel<&[Record]>, name: &str) -> ServiceSummary {
+    let records = by_level.full_recovery;
     let all: Vec<_> = of_service(records, name).collect();
     let count = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
         all.iter().filter(|service| predicate(service)).count() as u64
@@ -353,11 +408,8 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     let lossy = || known.iter().filter(|(_, has_lost)| *has_lost).map(|(seed, _)| *seed);
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
     let rtos: Vec<Rto> = all.iter().map(|service| service.measure.rto).collect();
-    let mut rto = Spread::of(rtos.iter().copied());
-    // A censored RTO sorts last but may be shorter than a completed one.
-    if let Some(Rto::LongerThan(span)) = &mut rto.max {
-        *span = rtos.iter().map(|rto| rto.span()).fold(*span, SimDuration::max);
-    }
+    let recovery = ByLevel::from_fn(|level| RtoSummary::of(by_level[level], name));
+    let rto = &recovery.full_recovery.rto;
     let first = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
         let here = |record: &&Record| {
             record.services.iter().any(|service| service.name == name && predicate(service))
@@ -371,10 +423,8 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     ServiceSummary {
         name: name.to_owned(),
         runs,
-        censored: count(&|service| service.measure.rto.censored()),
         fitful: count(&is_intermittent),
         partial: count(&is_partial),
-        noticed: interval::rare(count(&|service| service.measure.worst.is_some()), runs),
         survival: survival::curve(&rtos),
         shown_by: ExampleSeeds {
             p50: lasted(rto.sorted.get((rto.sorted.len().max(1) - 1) / 2).copied()),
@@ -382,7 +432,7 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
             max: lasted(rto.sorted.last().copied()),
             lost: first(&has_max_loss).filter(|_| 0 < lost_most).or(lossy().next()),
         },
-        rto,
+        recovery,
         rpo: Spread::of(losses().map(Rpo::of)),
         lost_span: Spread::of(losses().map(Rpo::with_later)),
         rpo_at_least: losses().any(|loss| loss.rpo_at_least),
@@ -526,7 +576,10 @@ mod tests {
             record.services[1].measure.rto = rto;
             record
         });
-        assert_eq!(service(&records, "hdfs-meta-write").rto.max, Some(Rto::LongerThan(s(100))));
+        assert_eq!(
+            RtoSummary::of(&records, "hdfs-meta-write").rto.max,
+            Some(Rto::LongerThan(s(100)))
+        );
     }
 
     #[test]

@@ -7,12 +7,12 @@ use hadr_runner::Record;
 use hadr_scenario::model::Measure;
 use serde::Serialize;
 
+use super::downtime::mean;
 use super::estimated::Estimated;
 use super::figures::{CellFigures, p95};
 use super::{Headline, Impact, Samples, Targets};
 use crate::case::Case;
 use crate::compare::Cell;
-use crate::downtime::mean;
 use crate::recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
 use crate::volumes::{seconds, times};
 use crate::year::{annual_rate, float};
@@ -142,7 +142,7 @@ pub(super) fn assess(
     model: &RecoveryModel,
     targets: &Targets,
 ) -> CellAssessment {
-    let estimated = Estimated::new(case, model, targets.full_recovery);
+    let estimated = Estimated::new(case, model, targets.level());
     let samples = estimated.samples();
     let tail = samples.rto.tail(targets.confidence);
     let downtimes = Vec::from_iter(estimated.downtimes());

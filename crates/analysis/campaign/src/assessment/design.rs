@@ -7,9 +7,12 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::write_latency::{Percentiles, WriteLatencies};
 use serde::Serialize;
 
-use super::{CellAssessment, CellStatus, Confidence, DesignHeadline, SplitBrainRisk, tier};
+use super::{
+    CellAssessment, CellStatus, Confidence, DesignHeadline, SplitBrainRisk, Totals, Year, tier,
+};
 use crate::cost::{AnnualCost, CostParts};
 use crate::recovery::{FailureClass, Figure, Seconds};
+use crate::rto_level::ByLevel;
 use crate::volumes::{Volumes, times, whole};
 use crate::year::{YEAR, available_ppm, float};
 
@@ -99,6 +102,15 @@ pub struct DesignAssessment {
     pub protected_again: Option<Figure>,
     /// Whether that takes more than 90 days.
     pub is_slow_to_protect: bool,
+    /// The sites, servers, staff and energy that `annual_cost` pays for.
+    #[serde(skip)]
+    pub resources: AnnualCost,
+    /// The annual figures of each service.
+    #[serde(skip)]
+    pub years: ByLevel<Vec<Year>>,
+    /// `None` without annual figures, or if the designs have no service in common.
+    #[serde(skip)]
+    pub totals: Option<Totals>,
 }
 
 /// 1 - e^-rate to six decimals, by repeated squaring so that no platform library is involved.
@@ -227,6 +239,7 @@ impl DesignAssessment {
             permanent_loss_disasters: permanent.iter().map(|cell| cell.disaster.clone()).collect(),
             annual_cost: cost.a_year,
             cost_parts,
+            resources: cost,
             stored_tb: volumes.stored_tb,
             changed_tb_per_day: volumes.changed_tb_per_day,
             link_carries_percent: cost.line_carries_percent,

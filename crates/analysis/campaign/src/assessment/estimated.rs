@@ -6,13 +6,15 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::Record;
 
 use super::Samples;
+use super::downtime::any_service_down;
 use super::impact::further_interruptions;
 use crate::case::Case;
 use crate::compare::counted_runs;
 use crate::recovery::basis::with_operator_phases;
 use crate::recovery::{
-    Estimate, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution,
+    Estimate, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, measure_with, resolution,
 };
+use crate::rto_level::RtoLevel;
 
 /// A job takes so long that it could hide an outage of 40 s. Submissions need the same
 /// ResourceManager and are probed far more often, so they give the bound unless a worker failed.
@@ -35,8 +37,8 @@ pub(super) struct Estimated<'a>(Vec<Run<'a>>);
 
 impl<'a> Estimated<'a> {
     /// `model` is that of `case`, or a variant with other assumptions.
-    pub(super) fn new(case: &'a Case, model: &RecoveryModel, is_full_recovery: bool) -> Self {
-        let records = case.runs.at_level(is_full_recovery);
+    pub(super) fn new(case: &'a Case, model: &RecoveryModel, level: RtoLevel) -> Self {
+        let records = case.runs.at_level(level);
         let is_injected = !records.iter().all(Record::faults_were_ineffective);
         let has_jobs =
             records.iter().flat_map(|run| &run.services).any(|it| it.name == COARSE_SERVICE);
@@ -140,7 +142,12 @@ impl<'a> Estimated<'a> {
 
     /// By run, the time in which any service is down.
     pub(super) fn downtimes(&self) -> impl Iterator<Item = SimDuration> {
-        self.0.iter().map(|run| Estimate::downtime(&run.estimates, run.record))
+        self.runs().map(|(record, estimates)| {
+            let services = record.services.iter().zip(estimates);
+            let measures =
+                services.map(|(service, estimate)| measure_with(record, service, estimate.rto));
+            any_service_down(&Vec::from_iter(measures))
+        })
     }
 
     /// The runs in which some data is lost for good, and all runs.

@@ -24,6 +24,7 @@ use crate::cost::{data_sites, itemized_cost};
 use crate::evaluator::Evaluator;
 use crate::pool::Panicked;
 use crate::recovery::RecoveryModel;
+use crate::summary::Summary;
 use crate::volumes::Volumes;
 
 /// A finished comparison and what it was made from.
@@ -31,7 +32,7 @@ pub struct Study<'a> {
     pub comparison: &'a Comparison,
     /// By cell.
     pub scenarios: &'a [Option<Arc<Scenario>>],
-    /// By cell, the command that reproduces a run.
+    // TEMP: unused. Delete it here, in src/compare/driver.rs and in assess/src/dr.rs.
     pub commands: &'a [String],
     pub designs: Vec<&'a Scenario>,
     pub disasters: &'a [Disaster],
@@ -48,10 +49,10 @@ pub struct Assessed {
     pub assessment: Assessment,
     /// The runs as they were simulated, with those that the targets added.
     pub simulated: Comparison,
+    /// The same runs with their computed phases, as runs.csv lists them.
+    pub reported: Comparison,
     /// By cell; `None` without faults.
     pub cases: Vec<Option<Case>>,
-    /// By design.
-    pub(crate) latencies: Vec<WriteLatencies>,
 }
 
 /// The assumptions that sensitivity analysis varies.
@@ -70,12 +71,15 @@ pub(super) struct Inputs {
 /// The missed and the undecided objectives.
 type Unmet = (Vec<Violation>, Vec<Gap>);
 
-/// Objectives must hold in the runs, and also at the worst moment of the copy cycle. An assumed
-/// repair does not meet an objective that the runs miss.
-pub(crate) fn check(objectives: &Objectives, extended: &[Record], completed: &[Record]) -> Unmet {
-    match objectives.of_design(extended) {
-        _ if extended.is_empty() => Unmet::default(),
-        unmet if unmet == Unmet::default() => (objectives.of_design(completed).0, Vec::new()),
+/// Checks `objectives` on the `simulated` runs of a cell, with their computed phases.
+fn check(objectives: &Objectives, case: &Case, simulated: &[Record]) -> Unmet {
+    if simulated.is_empty() {
+        return Unmet::default();
+    }
+    let mut reported = simulated.to_vec();
+    reported.iter_mut().for_each(|record| case.model.extend(record, &Objectives::default()));
+    match objectives.of_design(&reported) {
+        unmet if unmet == Unmet::default() => (case.missed_by_estimates(objectives), Vec::new()),
         unmet => unmet,
     }
 }
@@ -138,7 +142,13 @@ pub fn assess_study<E>(
     };
     assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, vary);
     assessment.assumptions = assumptions::list(study, &inputs, &assessment);
-    Ok(Assessed { assessment, simulated, cases, latencies })
+
+    let reported = assessment.add_statistics(&simulated, &cases);
+    for (design, latencies) in study.designs.iter().zip(&latencies) {
+        assessment.add_latency_objectives(design, latencies);
+    }
+    assessment.add_annual_figures(&simulated, &cases);
+    Ok(Assessed { assessment, simulated, reported, cases })
 }
 
 impl Study<'_> {
@@ -235,14 +245,12 @@ impl Study<'_> {
         let mut split_brain = Vec::new();
         let cells = self.comparison.plan.cells.iter().enumerate();
         for (at, cell) in cells.filter(|(_, cell)| cell.architecture == design.name) {
-            let Some(Case { model, runs, .. }) = &cases[at] else { continue };
+            let Some(case @ Case { model, runs, .. }) = &cases[at] else { continue };
             split_brain.extend(split_brain::risk(&cell.disaster, model, runs.records()));
             if source.objectives.is_empty() {
                 continue;
             }
-            let extended = model.extended(&simulated.records[at], &cell.asked);
-            let completed = model.completed(runs.records());
-            let unmet = describe(check(&Objectives::by(source), &extended, &completed));
+            let unmet = describe(check(&Objectives::by(source), case, &simulated.records[at]));
             objectives.extend(unmet.map(|objective| UnmetObjective {
                 class: Some(model.failure.class),
                 disaster: Some(cell.disaster.clone()),
@@ -315,6 +323,8 @@ impl Study<'_> {
             },
             sensitivity: Vec::new(),
             assumptions: Vec::new(),
+            statistics: Summary::default(),
+            totals_scope: None,
             classes,
             cells,
             designs,

@@ -9,6 +9,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::Level;
 use serde::Serialize;
 
+use super::downtime::mean;
 use super::estimated::Estimated;
 use super::{Headline, Impact, Sample, Samples, ServiceFigures, Targets, split_brain};
 use crate::case::Case;
@@ -16,6 +17,7 @@ use crate::compare::counted_runs;
 use crate::grade::Grade;
 use crate::recovery::basis::is_repair;
 use crate::recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution};
+use crate::rto_level::{ByLevel, RtoLevel};
 
 /// The results of one design under one disaster.
 #[derive(Clone)]
@@ -70,7 +72,7 @@ fn has_computed_phase(phases: &[LabelledPhase]) -> bool {
     phases.iter().any(|phase| phase.computed)
 }
 
-/// The figure at the 95th percentile, which the fields of the first release report.
+/// The figure at the 95th percentile.
 pub(super) fn p95(sample: &Sample) -> Figure {
     sample.at_rank(Level::P95.rank(sample.runs().max(1)))
 }
@@ -122,10 +124,10 @@ impl CellFigures {
     /// Without runs in which the disaster struck, every figure is unknown.
     pub fn of(case: &Case, targets: &Targets) -> CellFigures {
         let Case { model, runs, .. } = case;
-        let strict = Estimated::new(case, model, true);
-        let summed = Estimated::new(case, model, false);
+        let estimated = ByLevel::from_fn(|level| Estimated::new(case, model, level));
+        let ByLevel { service: summed, full_recovery: strict } = &estimated;
         let longest = summed.clone().longest_only();
-        let chosen = if targets.full_recovery { &strict } else { &summed };
+        let chosen = &estimated[targets.level()];
         let tail = |sample: &Sample| sample.tail(targets.confidence);
 
         let service = |name: &str| {
@@ -155,7 +157,7 @@ impl CellFigures {
         CellFigures {
             runs: runs.count(),
             headline: RecoveryTimes::of(chosen, model, tail),
-            full_recovery: RecoveryTimes::of(&strict, model, p95),
+            full_recovery: RecoveryTimes::of(strict, model, p95),
             service_rto: longest.samples().rto,
             service_downtime: summed.samples().rto,
             rpo,
@@ -167,7 +169,7 @@ impl CellFigures {
             degraded: degraded.max().unwrap_or_default(),
             needs_repair: chosen.estimates().flat_map(|it| &it.rto_phases).any(is_repair),
             services: strict.service_names().into_iter().map(service).collect(),
-            downtime: crate::downtime::mean(strict.downtimes()),
+            downtime: mean(strict.downtimes()),
             permanent_runs: strict.permanent_runs(),
             samples,
         }
@@ -182,17 +184,17 @@ pub fn is_loss(rpo: Figure) -> bool {
 /// The time to full recovery, if the RTO target holds at the service level but not for that time.
 pub fn full_recovery_miss(case: &Case, targets: &Targets) -> Option<Figure> {
     let target = targets.rto(case.model.class()).filter(|_| !targets.full_recovery)?;
-    let sample =
-        |is_full_recovery| Estimated::new(case, &case.model, is_full_recovery).samples().rto;
+    let sample = |level| Estimated::new(case, &case.model, level).samples().rto;
     let is_met =
         |sample: &Sample| sample.verdict(target, targets.confidence).is_met() == Some(true);
-    let strict = sample(true);
-    (!is_met(&strict) && is_met(&sample(false))).then(|| strict.tail(targets.confidence))
+    let strict = sample(RtoLevel::FullRecovery);
+    (!is_met(&strict) && is_met(&sample(RtoLevel::Service)))
+        .then(|| strict.tail(targets.confidence))
 }
 
 /// Whether some service stayed down until an operator acted, in every run.
 pub fn always_needs_operator(case: &Case) -> bool {
-    let estimated = Estimated::new(case, &case.model, false);
+    let estimated = Estimated::new(case, &case.model, RtoLevel::Service);
     let needing = estimated.runs().filter(|(record, estimates)| {
         estimates.iter().any(|estimate| has_computed_phase(&estimate.rto_phases))
             || case.model.has_failed_repair(record)

@@ -1,13 +1,16 @@
 //! Draws the conclusions of a comparison: RTO and RPO by failure class, risks, cost and the
 //! recommendation.
 //!
-//! [`Assessment`] is serialised as `assessment` in summary.json, and
-//! docs/reference/output.md describes its fields.
+//! An [`Assessment`] is the whole result, from which the text, the page, the gate and summary.json
+//! are made. Its serialised fields are `assessment` in that file; see docs/reference/output.md.
 
+mod annual;
 mod assumptions;
+mod bad_year;
 mod cell;
 mod confidence;
 mod design;
+mod downtime;
 mod estimated;
 pub(crate) mod evaluate;
 pub(crate) mod figures;
@@ -19,14 +22,17 @@ pub(crate) mod sampling;
 mod sensitivity;
 pub(crate) mod slowness;
 mod split_brain;
+mod statistics;
 mod targets;
 pub(crate) mod tier;
+mod totals;
 mod trade_off;
 pub(crate) mod untested;
 mod verdict;
 
 use serde::Serialize;
 
+pub use self::annual::Year;
 pub use self::assumptions::Assumption;
 pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
 pub use self::confidence::Confidence;
@@ -40,11 +46,13 @@ pub use self::sensitivity::Sensitivity;
 pub use self::split_brain::{Mitigation, SplitBrainRisk};
 pub use self::targets::{ClassTargets, Targets};
 pub use self::tier::TierScale;
+pub use self::totals::{SplitBrainCause, Totals, TotalsScope};
 pub use self::trade_off::{Change, CostStep};
 pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
 use crate::recovery::FailureClass;
+use crate::summary::Summary;
 
-/// The conclusions of a comparison.
+/// The result of a comparison.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Assessment {
@@ -67,6 +75,12 @@ pub struct Assessment {
     pub trade_off: Vec<CostStep>,
     pub sensitivity: Vec<Sensitivity>,
     pub assumptions: Vec<Assumption>,
+    /// The distributions over the runs, with cells in the same order as `cells`.
+    #[serde(skip)]
+    pub statistics: Summary,
+    /// `None` if no design has [`Totals`].
+    #[serde(skip)]
+    pub totals_scope: Option<TotalsScope>,
 }
 
 impl Assessment {

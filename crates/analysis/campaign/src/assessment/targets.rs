@@ -5,6 +5,7 @@ use serde::{Serialize, Serializer};
 
 use super::Confidence;
 use crate::recovery::{FailureClass, Seconds};
+use crate::rto_level::RtoLevel;
 
 /// What a design must achieve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
@@ -76,6 +77,11 @@ impl Targets {
             || self.rpo_s.is_some()
             || !self.rto_by_class.is_empty()
             || !self.rpo_by_class.is_empty()
+    }
+
+    /// The level at which the RTO targets apply.
+    pub const fn level(&self) -> RtoLevel {
+        if self.full_recovery { RtoLevel::FullRecovery } else { RtoLevel::Service }
     }
 
     /// The RTO target that applies to `class`.

@@ -9,7 +9,7 @@ use hadr_runner::record::{Record, ServiceRecord};
 use serde::Serialize;
 
 use super::{Confidence, Targets};
-use crate::recovery::{Estimate, FailureClass, Figure, FigureKind, RecoveryModel, Seconds};
+use crate::recovery::{Estimate, FailureClass, Figure, FigureKind, Seconds};
 
 /// Whether a target is met. The verdict on several targets is the greatest of theirs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -186,18 +186,6 @@ pub struct Samples {
 }
 
 impl Samples {
-    /// Takes runs as they were simulated, and measures them at the level that `targets` selects.
-    pub fn of(records: &[Record], model: &RecoveryModel, targets: &Targets) -> Samples {
-        let mut samples = Samples::default();
-        let is_injected = !records.iter().all(Record::faults_were_ineffective);
-        for record in records.iter().filter(|record| is_injected && !record.is_blank()) {
-            let restated = (!targets.full_recovery).then(|| record.at_service_level());
-            let record = restated.as_ref().unwrap_or(record);
-            samples.add(record, record.services.iter().zip(&model.estimates(record)));
-        }
-        samples
-    }
-
     /// Adds some services of one run.
     pub(super) fn add<'a>(
         &mut self,

@@ -83,7 +83,7 @@ pub fn is_reached(summary: &Summary, percent: u64) -> bool {
     let mut services = summary.cells.iter().flat_map(|cell| &cell.services);
     let mut resources = summary.cells.iter().flat_map(|cell| &cell.split_brain);
     services.all(|service| {
-        let median = service.rto.p50.as_ref();
+        let median = service.full_recovery().rto.p50.as_ref();
         median.is_some_and(|median| is_narrow(median, percent)) && is_known(&service.lost, percent)
     }) && resources.all(|resource| resource.grades.iter().all(|share| is_known(share, percent)))
 }

@@ -67,8 +67,7 @@ impl StoppingRule<'_> {
         let checked = |at: &usize| {
             let cell = &plan.cells[*at];
             let asked = shared.filter(|_| cell.asked.objectives.is_empty()).unwrap_or(&cell.asked);
-            // Annual figures take time to compute, and the rule does not use them.
-            Cell { asked: asked.clone(), every: None, ..cell.clone() }
+            Cell { asked: asked.clone(), ..cell.clone() }
         };
         let group = |cells: &[usize]| {
             let plan = Plan { cells: cells.iter().map(checked).collect(), ..*plan };

@@ -1,4 +1,4 @@
-//! Writes computed phases into a run's measurements, so that all statistics include them.
+//! Writes computed phases into a run's measurements, which run.json, runs.csv and objectives read.
 
 use std::sync::Arc;
 
@@ -17,7 +17,6 @@ use super::{
     Estimate, Figure, FigureKind, RecoveryModel, disaster_at, elapsed, is_unrecovered,
     other_interruptions, switched_at,
 };
-use crate::downtime::any_service_down;
 
 /// The RTO that a figure stands for, if it has a value.
 fn as_rto(figure: Figure) -> Option<Rto> {
@@ -28,7 +27,11 @@ fn as_rto(figure: Figure) -> Option<Rto> {
 }
 
 /// The measurements of `service`, with the end of its worst outage moved to give `rto`.
-fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> ServiceMeasure {
+pub(crate) fn measure_with(
+    record: &Record,
+    service: &ServiceRecord,
+    rto: Figure,
+) -> ServiceMeasure {
     let mut measure = service.measure.clone();
     let Some(rto) = as_rto(rto).filter(|rto| *rto != measure.rto || measure.damaged) else {
         return measure;
@@ -74,7 +77,7 @@ fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> Servic
 }
 
 /// Moves the end of the worst interruption, so that all add up to `rto`.
-fn set_downtime(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
+fn move_worst_interruption(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
     if level.interruptions.is_empty() {
         level.add_partial_outage(fault_at, fault_at + rto.span(), false);
     }
@@ -94,15 +97,12 @@ fn set_downtime(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
     }
 }
 
-/// Gives the service at `index` the RTO `own`, and `at_level` at the service level.
-fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
-    let service = &record.services[index];
+/// Gives the service at `index` this RTO at the service level.
+fn set_service_downtime(record: &mut Record, index: usize, rto: Figure) {
     let fault_at = disaster_at(record);
-    let name = service.name.clone();
-    let measure = measure_with(record, service, own);
-    record.services[index].measure = measure;
-    if let Some((level, rto)) = record.evidence.services.get_mut(&name).zip(as_rto(at_level)) {
-        set_downtime(level, rto, fault_at);
+    let level = record.evidence.services.get_mut(&record.services[index].name);
+    if let Some((level, rto)) = level.zip(as_rto(rto)) {
+        move_worst_interruption(level, rto, fault_at);
     }
 }
 
@@ -138,14 +138,15 @@ impl RecoveryModel {
         let both = recovered(record).into_iter().zip(recovered(&restated));
         for (index, (own, at_level)) in both.enumerate() {
             let rto = |estimate: &Option<Estimate>| {
-                estimate.as_ref().map_or(Figure::UNKNOWN, |it| it.rto)
+                estimate.as_ref().map_or(Figure::UNKNOWN, |estimate| estimate.rto)
             };
-            // The released fields count only requests, plus any computed time.
+            // Full recovery counts only requests, plus any computed time.
             let keeps_measure = computed_phases(own.as_ref()).is_empty()
                 && rto(&own) != Figure::UNBOUNDED
                 && !record.services[index].measure.damaged;
             let strict = if keeps_measure { Figure::UNKNOWN } else { rto(&own) };
-            set_rto(record, index, strict, rto(&at_level));
+            record.services[index].measure = measure_with(record, &record.services[index], strict);
+            set_service_downtime(record, index, rto(&at_level));
 
             let restated = &restated.services[index];
             let added = computed_phases(at_level.as_ref());
@@ -230,48 +231,36 @@ impl RecoveryModel {
         record
     }
 
-    /// Copies of `records` after [`Self::extend`].
-    pub(crate) fn extended(&self, records: &[Record], objectives: &Objectives) -> Vec<Record> {
-        let mut copies = records.to_vec();
-        copies.iter_mut().for_each(|record| self.extend(record, objectives));
-        copies
-    }
-
-    /// Copies of `records` with estimates in place of each RTO and RPO, also for services that did
-    /// not recover.
-    pub(crate) fn completed(&self, records: &[Record]) -> Vec<Record> {
-        let mut copies = records.to_vec();
-        copies.iter_mut().for_each(|record| self.complete(record));
-        copies
-    }
-
-    fn complete(&self, record: &mut Record) {
-        let restored = self.restored_estimates(record);
-        let both =
-            self.estimates(record).into_iter().zip(self.estimates(&record.at_service_level()));
-        for (index, (Estimate { rto, rpo, .. }, at_level)) in both.enumerate() {
-            set_rto(record, index, rto, at_level.rto);
-            let service = &mut record.services[index];
-            if let Some(loss) = service.measure.loss.as_mut().filter(|_| rpo != Figure::UNKNOWN) {
-                loss.rpo = Some(rpo.s.map_or(self.volumes.history(), |rpo| rpo.0));
-                loss.later = SimDuration::ZERO;
-                loss.rpo_at_least = rpo.s.is_none();
+    /// The measurements of each service of a run, with estimates in place of its RTO and RPO.
+    /// Unlike [`Self::extend`], this also covers the services that did not recover.
+    pub(crate) fn estimated_measures(&self, record: &Record) -> Vec<ServiceMeasure> {
+        let services = record.services.iter().zip(self.estimates(record));
+        let measures = services.map(|(service, Estimate { rto, rpo, .. })| {
+            let mut measure = measure_with(record, service, rto);
+            // After a restore, the loss that the run has measured is not the real one.
+            let replaces_loss =
+                rpo != Figure::UNKNOWN || self.restored_estimate(record, service).is_some();
+            if let Some(loss) = measure.loss.as_mut().filter(|_| replaces_loss) {
+                self.set_rpo(loss, rpo);
             }
-        }
-        for (index, estimate) in restored {
-            self.set_computed_loss(record, index, &estimate);
-        }
+            measure
+        });
+        measures.collect()
     }
-}
 
-impl Estimate {
-    /// The time in which any service of `record` is down, given the estimates for that run.
-    pub(crate) fn downtime(estimates: &[Estimate], record: &Record) -> SimDuration {
-        let measures = record
-            .services
-            .iter()
-            .zip(estimates)
-            .map(|(service, estimate)| measure_with(record, service, estimate.rto));
-        any_service_down(&Vec::from_iter(measures))
+    /// A copy of a run with its [estimated measurements](Self::estimated_measures).
+    pub(crate) fn estimated_run(&self, record: &Record) -> Record {
+        let mut estimated = record.clone();
+        for (service, measure) in estimated.services.iter_mut().zip(self.estimated_measures(record))
+        {
+            service.measure = measure;
+        }
+        for (index, estimate) in self.estimates(&record.at_service_level()).iter().enumerate() {
+            set_service_downtime(&mut estimated, index, estimate.rto);
+        }
+        for (index, estimate) in self.restored_estimates(record) {
+            self.set_computed_loss(&mut estimated, index, &estimate);
+        }
+        estimated
     }
 }

@@ -1,6 +1,7 @@
 //! Replaces a run's measured loss where the simulated servers cannot show the real one.
 
 use hadr_core::engine::time::SimDuration;
+use hadr_measure::Loss;
 use hadr_runner::record::{Gap, Record, Rto, Violation};
 
 use super::{Estimate, Figure, RecoveryModel, disaster_at};
@@ -8,6 +9,14 @@ use super::{Estimate, Figure, RecoveryModel, disaster_at};
 const WRITES_SURVIVE: &str = "audit/acked-writes-survive";
 
 impl RecoveryModel {
+    /// A loss without a limit counts as at least the time that the stored data took to write.
+    pub(super) fn set_rpo(&self, loss: &mut Loss, rpo: Figure) {
+        let is_known = rpo != Figure::UNKNOWN;
+        loss.rpo = is_known.then(|| rpo.s.map_or(self.volumes.history(), |rpo| rpo.0));
+        loss.later = SimDuration::ZERO;
+        loss.rpo_at_least = is_known && rpo.s.is_none();
+    }
+
     /// Gives the service at `index` the RPO of its [restore](Self::restored_estimate).
     pub(super) fn set_computed_loss(&self, record: &mut Record, index: usize, found: &Estimate) {
         let is_damaged = self.is_damaged(record, &record.services[index]);
@@ -15,17 +24,13 @@ impl RecoveryModel {
         let length = record.ended_at.since_start();
         let measure = &mut record.services[index].measure;
         if let Some(loss) = &mut measure.loss {
-            let rpo = found.rpo.s.map_or(self.volumes.history(), |rpo| rpo.0);
-            let is_known = found.rpo != Figure::UNKNOWN;
-            loss.rpo = is_known.then_some(rpo);
-            loss.later = SimDuration::ZERO;
-            loss.rpo_at_least = is_known && found.rpo.s.is_none();
+            self.set_rpo(loss, found.rpo);
 
             // The audit has found every write or none, so the run's rate gives the number.
-            let window = rpo.saturating_add(self.failure.detection_delay.unwrap_or_default());
-            let [lost_ms, all_ms] =
-                [window.min(before_disaster), length].map(|it| it.as_millis().max(1));
-            if is_known {
+            if let Some(rpo) = loss.rpo {
+                let window = rpo.saturating_add(self.failure.detection_delay.unwrap_or_default());
+                let lost_ms = window.min(before_disaster).as_millis().max(1);
+                let all_ms = length.as_millis().max(1);
                 loss.lost_ops = measure.acked.saturating_mul(lost_ms).div_ceil(all_ms);
             }
         }

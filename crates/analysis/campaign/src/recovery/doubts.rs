@@ -66,11 +66,6 @@ impl RecoveryModel {
         let deletions = self.injected(record).filter(|(fault, _)| deletes_files(fault));
         deletions.filter_map(|(_, run)| run.at).min().filter(|_| service.name.starts_with("hdfs-"))
     }
-
-    /// Whether a host or rack that never returns holds the only copy of some data.
-    pub fn has_stranded_data(&self, record: &Record) -> bool {
-        !self.repairs(record).stranded.is_empty()
-    }
 }
 
 /// Whether faults came at different times, so that an earlier one may have stopped the copying.

@@ -38,6 +38,7 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
 use serde::Serialize;
 
+pub(crate) use self::apply::measure_with;
 pub use self::basis::LabelledPhase;
 use self::copies::Copies;
 use self::failure::DisasterEffects;

@@ -32,7 +32,8 @@ pub(super) fn headline(
     cell: &CellAssessment,
     service: &str,
 ) {
-    if statistics.services.iter().any(|one| one.name == service && has_no_outage(one)) {
+    let own = statistics.services.iter().find(|one| one.name == service);
+    if own.is_some_and(|own| has_no_outage(&own.recovery[assessment.targets.level()])) {
         entry.value = below(cell, service);
     }
 

@@ -1,6 +1,6 @@
 //! Renders each design's annual availability and downtime as a text table.
 
-use hadr_campaign::year::Year;
+use hadr_campaign::assessment::Assessment;
 use hadr_text::rounded;
 
 use crate::format::paint::{Ink, Paint};
@@ -10,38 +10,41 @@ pub(crate) fn percent(ppm: u64) -> String {
     format!("{}.{:04} %", ppm / 10_000, ppm % 10_000)
 }
 
-/// Renders the table for `runs` runs per cell. Returns an empty string if `years` is empty.
-pub(crate) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
+/// Renders the table at the level of the targets. It is empty if no availability is known.
+pub(super) fn table(assessment: &Assessment, paint: Paint) -> String {
+    let known = assessment.designs.iter().filter(|one| one.headline.availability_ppm.is_some());
+    let years = Vec::from_iter(known.flat_map(|design| {
+        design.years[assessment.targets.level()].iter().map(|year| (&design.architecture, year))
+    }));
     if years.is_empty() {
         return String::new();
     }
-    let widest = |text: fn(&Year) -> &String, title: &str| {
-        let names = years.iter().map(|year| text(year).chars().count());
-        names.max().unwrap_or(0).max(title.len())
-    };
-    let designs = widest(|year| &year.architecture, "design");
-    let services = widest(|year| &year.service, "service");
+    let runs = assessment.statistics.runs;
+    let designs = years.iter().map(|(design, _)| design.chars().count());
+    let designs = designs.fold("design".len(), usize::max);
+    let services = years.iter().map(|(_, year)| year.service.chars().count());
+    let services = services.fold("service".len(), usize::max);
     let title = "Annual availability at the assumed disaster frequencies (`every` in each file)";
     let head = format!(
         "  {:designs$}  {:services$}  {:>12}  {:>19}  {:>14}",
         "design", "service", "availability", "mean downtime", "p95 downtime",
     );
     let mut page = format!("\n{}\n{}\n", paint.with(Ink::Strong, title), head.trim_end());
-    for year in years {
-        let (bound, more) = if year.at_least { ("< ", "> ") } else { ("", "") };
+    for (design, year) in &years {
+        let (bound, more) = if year.downtime_at_least { ("< ", "> ") } else { ("", "") };
         let availability = format!("{bound}{}", percent(year.available_ppm()));
-        let margin = if 1 < runs { rounded(year.give_or_take) } else { "?".to_owned() };
-        let downtime = format!("{more}{} ± {margin}", rounded(year.away));
-        let p95 = format!("{more}{}", rounded(year.away_in_a_bad_year));
-        let mostly = match year.mostly.as_str() {
+        let margin = if 1 < runs { rounded(year.margin) } else { "?".to_owned() };
+        let downtime = format!("{more}{} ± {margin}", rounded(year.downtime));
+        let p95 = format!("{more}{}", rounded(year.p95_downtime));
+        let mostly = match year.main_cause.as_str() {
             "" => String::new(),
             disaster => paint.with(Ink::Faint, &format!("  mainly {disaster}")),
         };
-        let (design, service) = (&year.architecture, &year.service);
+        let service = &year.service;
         page.push_str(&format!("  {design:designs$}  {service:services$}  {availability:>12}  "));
         page.push_str(&format!("{downtime:>19}  {p95:>14}{mostly}\n"));
     }
-    if years.iter().any(|year| year.at_least) {
+    if years.iter().any(|(_, year)| year.downtime_at_least) {
         page.push_str(
             "  < and >: some runs did not recover; downtime after their end is not counted.\n",
         );

@@ -3,7 +3,6 @@
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, ClassFigures, DesignAssessment};
 use hadr_campaign::recovery::{FailureClass, Figure};
-use hadr_campaign::summary::Summary;
 use hadr_text::{WIDTH, paragraph, wrap_name};
 
 use super::conclusion::{headline, reasons, section};
@@ -16,9 +15,9 @@ use crate::run::text::TextOptions;
 /// Two heading lines and each design's entry.
 type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
 
-pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOptions) -> String {
+pub(super) fn render(assessment: &Assessment, options: TextOptions) -> String {
     let mut page = headline(assessment, options.paint);
-    page.push_str(&designs(assessment, summary, options));
+    page.push_str(&designs(assessment, options));
     let is_rated = assessment.designs.iter().any(|design| design.annual_downtime_s.is_some());
     if assessment.targets.downtime_cost.is_some() && !is_rated {
         page.push_str(
@@ -77,7 +76,6 @@ fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> Strin
 
 pub(super) fn designs(
     assessment: &Assessment,
-    summary: &Summary,
     TextOptions { paint, details }: TextOptions,
 ) -> String {
     let class = assessment.classes.iter().copied().find(|class| class.is_site_level());
@@ -119,17 +117,17 @@ pub(super) fn designs(
     match assessment.no_fault_injected || table.is_empty() {
         true => table + &requests,
         // The caption takes the place of the blank line above the table.
-        false => caption(assessment, summary, class) + &table[1..] + &requests,
+        false => caption(assessment, class) + &table[1..] + &requests,
     }
 }
 
 /// Says what the table of designs shows, and on how many runs it rests.
-fn caption(assessment: &Assessment, summary: &Summary, class: Option<FailureClass>) -> String {
+fn caption(assessment: &Assessment, class: Option<FailureClass>) -> String {
     let scope = match class {
         Some(class) => format!("after the loss of a {}", class.name()),
         None => "in each design's worst failure class".to_owned(),
     };
-    let runs = run_count(assessment, summary);
+    let runs = run_count(assessment);
     let text =
         format!("The table shows the recovery time (RTO) and data loss (RPO) {scope}. {runs}");
     format!("\n{}", paragraph("", &text))
@@ -151,7 +149,8 @@ fn requests(assessment: &Assessment, paint: Paint) -> String {
 }
 
 /// The number of runs on which the figures rest.
-fn run_count(assessment: &Assessment, summary: &Summary) -> String {
+fn run_count(assessment: &Assessment) -> String {
+    let summary = &assessment.statistics;
     let runs = summary.fewest_runs();
     let remark = match assessment.recommendation.as_ref().and_then(|answer| answer.max_runs) {
         Some(limit) => format!(" (--max-runs {limit})"),

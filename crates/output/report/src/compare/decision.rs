@@ -1,6 +1,6 @@
 //! Renders each design's annual downtime, data loss, resources and cost as text.
 
-use hadr_campaign::decision::{Choice, Decision};
+use hadr_campaign::assessment::{Assessment, DesignAssessment, Totals};
 use hadr_core::engine::time::SimDuration;
 use hadr_text::rounded;
 
@@ -33,35 +33,42 @@ fn span(span: SimDuration, at_least: bool) -> String {
 }
 
 /// Describes the mean time between split brains.
-fn split_brain_frequency(choice: &Choice) -> String {
-    match 1_000_000_u64.checked_div(choice.split_brains) {
-        None if choice.split.is_some() => "observed".to_owned(),
+fn split_brain_frequency(totals: &Totals) -> String {
+    match 1_000_000_u64.checked_div(totals.split_brains) {
+        None if totals.split_brain_cause.is_some() => "observed".to_owned(),
         None => "not observed".to_owned(),
         Some(0 | 1) => "every year".to_owned(),
         Some(years) => format!("every {} years", grouped(years)),
     }
 }
 
-fn row(choice: &Choice) -> [String; 10] {
-    let (bill, lost) = (choice.bill, span(choice.lost, choice.lost_at_least));
-    let witnesses = if 0 < bill.witnesses { format!("+{}", bill.witnesses) } else { String::new() };
+fn row(design: &DesignAssessment, totals: &Totals) -> [String; 10] {
+    let resources = design.resources;
+    let loss = span(totals.loss, totals.loss_at_least);
+    let sites = match resources.witnesses {
+        0 => resources.data_centres.to_string(),
+        witnesses => format!("{}+{witnesses}", resources.data_centres),
+    };
     [
-        choice.architecture.clone(),
-        span(choice.away, choice.away_at_least),
-        if choice.is_audited { lost } else { "not verified".to_owned() },
-        split_brain_frequency(choice),
-        format!("{}{witnesses}", bill.data_centres),
-        bill.copies.to_string(),
-        bill.servers.to_string(),
-        bill.people.to_string(),
-        grouped(bill.a_year),
-        bill.tonnes_co2.to_string(),
+        design.architecture.clone(),
+        span(totals.downtime, totals.downtime_at_least),
+        if totals.is_audited { loss } else { "not verified".to_owned() },
+        split_brain_frequency(totals),
+        sites,
+        resources.copies.to_string(),
+        resources.servers.to_string(),
+        resources.people.to_string(),
+        grouped(design.annual_cost),
+        resources.tonnes_co2.to_string(),
     ]
 }
 
-/// Renders the table and its notes.
-pub(crate) fn decision(decision: &Decision, paint: Paint) -> String {
-    let cost = format!("{}/year", decision.currency);
+/// Renders the table and its notes. It is empty if no design has totals.
+pub(super) fn table(assessment: &Assessment, paint: Paint) -> String {
+    let Some(scope) = &assessment.totals_scope else { return String::new() };
+    let designs = assessment.designs.iter();
+    let designs = Vec::from_iter(designs.filter_map(|one| Some((one, one.totals.as_ref()?))));
+    let cost = format!("{}/year", assessment.currency);
     let headers = [
         "design",
         "downtime",
@@ -74,7 +81,7 @@ pub(crate) fn decision(decision: &Decision, paint: Paint) -> String {
         &cost,
         "t CO2",
     ];
-    let rows: Vec<_> = decision.choices.iter().map(row).collect();
+    let rows: Vec<_> = designs.iter().map(|(design, totals)| row(design, totals)).collect();
     let width = |at: usize| {
         let cells = rows.iter().map(|row| row[at].chars().count());
         cells.chain([headers[at].chars().count()]).max().unwrap_or(0)
@@ -89,20 +96,20 @@ pub(crate) fn decision(decision: &Decision, paint: Paint) -> String {
     let title = "Expected annual downtime, data loss and cost";
     let mut page = format!("\n{}\n", paint.with(Ink::Strong, title));
     page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line(headers.to_vec()))));
-    for (choice, row) in decision.choices.iter().zip(&rows) {
+    for ((_, totals), row) in designs.iter().zip(&rows) {
         let mut text = line(row.iter().map(String::as_str).collect());
-        if choice.beaten {
+        if totals.is_dominated {
             text = paint.with(Ink::Faint, &format!("{text}  dominated"));
         }
         page.push_str(&format!("{text}\n"));
     }
-    let dominated = decision.choices.iter().any(|choice| choice.beaten).then_some(DOMINATED);
+    let dominated = designs.iter().any(|(_, totals)| totals.is_dominated).then_some(DOMINATED);
     for note in LEGEND.into_iter().chain(dominated) {
         page.push_str(&format!("  {}\n", paint.with(Ink::Faint, note)));
     }
     for (reason, names) in [
-        ("the totals exclude services that some designs lack", &decision.unshared),
-        ("omitted, because no disaster with a frequency was injected", &decision.unstruck),
+        ("the totals exclude services that some designs lack", &scope.unshared_services),
+        ("omitted, because no disaster with a frequency was injected", &scope.omitted_designs),
     ] {
         if !names.is_empty() {
             let text = format!("{reason}: {}", names.join(", "));

@@ -4,62 +4,57 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::Evaluation;
-use hadr_campaign::assessment::Assessment;
+use hadr_campaign::RtoLevel;
+use hadr_campaign::assessment::{
+    Assessment, CellAssessment, DesignAssessment, Totals, TotalsScope,
+};
 use hadr_campaign::compare::{Cell, Comparison};
-use hadr_campaign::decision::Decision;
 use hadr_campaign::summary::{
     CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
     Summary,
 };
-use hadr_campaign::year::Year;
 use hadr_core::engine::time::SimDuration;
 use hadr_systems::notes::harms;
 use serde_json::{Map, Value, json};
 
+use super::results::CompareResults;
 use crate::format::decimal::{ratio, seconds, signed};
 use crate::run::json::{destroyed, hex};
 
-/// `summary.json`: the statistics and their assessment.
-pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
-    let mut document = summary(statistics);
-    for (at, (cell, assessed)) in statistics.cells.iter().zip(&assessment.cells).enumerate() {
-        for service in cell.services.iter().filter(|_| assessed.loss_within_target) {
-            let severity = service.by_time().name().into();
-            document["cells"][at]["services"][&service.name]["severity"] = severity;
+/// The whole `summary.json`.
+pub(super) fn document(results: &CompareResults) -> Value {
+    let assessment = &results.assessment;
+    let answer = assessment.recommendation.as_ref().filter(|_| assessment.targets.are_set());
+
+    let mut document = with_modes(summary(&assessment.statistics), &results.mode, &results.modes);
+    let cells = assessment.statistics.cells.iter().zip(&assessment.cells);
+    for (index, (statistics, assessed)) in cells.enumerate() {
+        for service in &statistics.services {
+            let entry = &mut document["cells"][index]["services"][&service.name];
+            write_assessed_service(service, assessed, entry);
         }
     }
+    document["years"] = years(assessment, RtoLevel::FullRecovery);
+    document["service_years"] = years(assessment, RtoLevel::Service);
+    document["decision"] =
+        json!(assessment.totals_scope.as_ref().map(|scope| decision(assessment, scope)));
     document["planes"] = json!(super::planes::rows(assessment));
     document["assessment"] = json!(assessment);
+    document["evidence"] = json!(answer.map(super::answer::evidence));
+    write_harms_to(&results.runs, &mut document);
+    crate::notes::write_to(&results.notes, &mut document);
     document
 }
 
-/// Like [`document`], with the statistics at the service level.
-pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
-    let mut document = document(&evaluation.summary, &evaluation.assessment);
-    for (at, cell) in evaluation.service_summary.cells.iter().enumerate() {
-        for service in &cell.services {
-            let entry = &mut document["cells"][at]["services"][&service.name];
-            entry["service_downtime"] = spread(&service.rto, finite);
-            entry["service_noticed"] = share(&service.noticed);
-            entry["service_censored"] = service.censored.into();
-        }
+/// Adds the fields that a sweep's services do not have.
+fn write_assessed_service(service: &ServiceSummary, cell: &CellAssessment, entry: &mut Value) {
+    let interruptions = &service.recovery[RtoLevel::Service];
+    entry["service_downtime"] = spread(&interruptions.rto, finite);
+    entry["service_noticed"] = share(&interruptions.noticed);
+    entry["service_censored"] = interruptions.censored.into();
+    if cell.loss_within_target {
+        entry["severity"] = service.by_time().name().into();
     }
-    document["service_years"] = evaluation.service_summary.years.iter().map(year).collect();
-
-    for design in &evaluation.assessment.designs {
-        for (key, ppm) in [
-            ("years", design.availability_ppm),
-            ("service_years", design.headline.availability_ppm),
-        ] {
-            let years =
-                document[key].as_array_mut().filter(|_| ppm.is_none()).into_iter().flatten();
-            for year in years.filter(|year| year["architecture"] == design.architecture) {
-                year["available_ppm"] = Value::Null;
-            }
-        }
-    }
-    document
 }
 
 /// Adds the `requested` mode, and the mode in which each cell ran.
@@ -104,15 +99,15 @@ pub(crate) const fn finite(rto: Rto) -> Option<SimDuration> {
     }
 }
 
-/// `summary.json` without its `assessment`.
+/// The part of `summary.json` that needs only the runs, and not their scenarios.
 pub fn summary(summary: &Summary) -> Value {
     json!({
         "schema": "hadr.compare/1",
         "seed": summary.root,
         "runs": summary.runs,
         "cells": summary.cells.iter().map(cell).collect::<Vec<_>>(),
-        "years": summary.years.iter().map(year).collect::<Vec<_>>(),
-        "decision": summary.decision.as_ref().map(decision),
+        "years": [],
+        "decision": null,
         "paired": summary.paired.iter().map(paired).collect::<Vec<_>>(),
     })
 }
@@ -151,56 +146,70 @@ pub fn manifest(
     })
 }
 
-fn year(year: &Year) -> Value {
+fn years(assessment: &Assessment, level: RtoLevel) -> Value {
+    let entries = assessment.designs.iter().flat_map(|design| {
+        let availability = match level {
+            RtoLevel::Service => design.headline.availability_ppm,
+            RtoLevel::FullRecovery => design.availability_ppm,
+        };
+        design.years[level].iter().map(move |year| {
+            json!({
+                "architecture": design.architecture,
+                "service": year.service,
+                "away_s": seconds(year.downtime),
+                "give_or_take_s": seconds(year.margin),
+                "away_in_a_bad_year_s": seconds(year.p95_downtime),
+                "at_least": year.downtime_at_least,
+                // An unknown RTO leaves the availability of all the design's services unknown.
+                "available_ppm": availability.map(|_| year.available_ppm()),
+                "mostly": year.main_cause,
+                "lost_s": seconds(year.loss),
+                "lost_at_least": year.loss_at_least,
+                "audited": year.is_audited,
+            })
+        })
+    });
+    entries.collect()
+}
+
+fn decision(assessment: &Assessment, scope: &TotalsScope) -> Value {
+    let designs = assessment.designs.iter();
+    let choices = designs.filter_map(|design| Some(choice(design, design.totals.as_ref()?)));
     json!({
-        "architecture": year.architecture,
-        "service": year.service,
-        "away_s": seconds(year.away),
-        "give_or_take_s": seconds(year.give_or_take),
-        "away_in_a_bad_year_s": seconds(year.away_in_a_bad_year),
-        "at_least": year.at_least,
-        "available_ppm": year.available_ppm(),
-        "mostly": year.mostly,
-        "lost_s": seconds(year.lost),
-        "lost_at_least": year.lost_at_least,
-        "audited": year.is_audited,
+        "currency": assessment.currency,
+        "choices": choices.collect::<Vec<_>>(),
+        "unshared": scope.unshared_services,
+        "unstruck": scope.omitted_designs,
+        "no_objectives": assessment.recommendation.is_none(),
+        "split_brain_unseen_at_most": ratio(scope.unseen_split_brain),
     })
 }
 
-fn decision(decision: &Decision) -> Value {
-    let choices = decision.choices.iter().map(|choice| {
-        let bill = choice.bill;
-        json!({
-            "architecture": choice.architecture,
-            "away_s": seconds(choice.away),
-            "away_at_least": choice.away_at_least,
-            "lost_s": seconds(choice.lost),
-            "lost_at_least": choice.lost_at_least,
-            "audited": choice.is_audited,
-            "split_brains_in_a_million_years": choice.split_brains,
-            "split_brain_mostly": choice.split.as_ref().map(|split| {
-                json!({ "disaster": split.disaster, "resource": split.resource,
-                        "unrated": split.unrated })
-            }),
-            "data_centres": bill.data_centres,
-            "witnesses": bill.witnesses,
-            "servers": bill.servers,
-            "people": bill.people,
-            "copies": bill.copies,
-            "cost": bill.a_year,
-            "mwh": bill.mwh,
-            "tonnes_co2": bill.tonnes_co2,
-            "line_carries_percent": bill.line_carries_percent,
-            "beaten": choice.beaten,
-        })
-    });
+fn choice(design: &DesignAssessment, totals: &Totals) -> Value {
+    let resources = design.resources;
     json!({
-        "currency": decision.currency,
-        "choices": choices.collect::<Vec<_>>(),
-        "unshared": decision.unshared,
-        "unstruck": decision.unstruck,
-        "no_objectives": decision.no_objectives,
-        "split_brain_unseen_at_most": ratio(decision.unseen()),
+        "architecture": design.architecture,
+        "away_s": seconds(totals.downtime),
+        "away_at_least": totals.downtime_at_least,
+        "lost_s": seconds(totals.loss),
+        "lost_at_least": totals.loss_at_least,
+        "audited": totals.is_audited,
+        "split_brains_in_a_million_years": totals.split_brains,
+        "split_brain_mostly": totals.split_brain_cause.as_ref().map(|cause| json!({
+            "disaster": cause.disaster,
+            "resource": cause.resource,
+            "unrated": cause.unrated,
+        })),
+        "data_centres": resources.data_centres,
+        "witnesses": resources.witnesses,
+        "servers": resources.servers,
+        "people": resources.people,
+        "copies": resources.copies,
+        "cost": design.annual_cost,
+        "mwh": resources.mwh,
+        "tonnes_co2": resources.tonnes_co2,
+        "line_carries_percent": design.link_carries_percent,
+        "beaten": totals.is_dominated,
     })
 }
 
@@ -244,6 +253,7 @@ pub(crate) fn cell(cell: &CellSummary) -> Value {
 
 fn service(service: &ServiceSummary) -> Value {
     let shown_by = service.shown_by;
+    let recovery = service.full_recovery();
     json!({
         "severity": service.severity().name(),
         "shown_by_seed": {
@@ -253,11 +263,11 @@ fn service(service: &ServiceSummary) -> Value {
             "lost": shown_by.lost,
         },
         "runs": service.runs,
-        "censored": service.censored,
+        "censored": recovery.censored,
         "fitful": service.fitful,
         "partial": service.partial,
-        "noticed": share(&service.noticed),
-        "rto": spread(&service.rto, finite),
+        "noticed": share(&recovery.noticed),
+        "rto": spread(&recovery.rto, finite),
         "rpo": spread(&service.rpo, |rpo| match rpo {
             Rpo::Lost(age) => Some(age),
             Rpo::NotAudited => None,

@@ -4,10 +4,9 @@
 //! Each RTO carries flags such as data loss, because a design that diverges may also have the
 //! shortest outage.
 
-use hadr_campaign::Grade;
 use hadr_campaign::assessment::Assessment;
-use hadr_campaign::level::level;
-use hadr_campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
+use hadr_campaign::summary::{CellSummary, Rto, RtoSummary, ServiceSummary, Summary};
+use hadr_campaign::{Grade, RtoLevel};
 use hadr_core::engine::time::SimDuration;
 
 use super::annotate;
@@ -129,24 +128,17 @@ pub(super) struct CellResult {
 
 /// Returns the problems of a service. The last argument says whether a loss is within the RPO
 /// target.
-type ProblemsOf = fn(&CellSummary, &ServiceSummary, bool) -> Vec<Problem>;
+type ProblemsOf = fn(&CellSummary, &ServiceSummary, RtoLevel, bool) -> Vec<Problem>;
 
-/// The overview of each service.
-pub fn overviews(summary: &Summary) -> Vec<Overview> {
-    assessed_overviews(summary, None)
-}
-
-/// Like [`overviews`], with what the assessment adds to each cell.
-pub(super) fn assessed_overviews(
-    summary: &Summary,
-    assessment: Option<&Assessment>,
-) -> Vec<Overview> {
-    // The released `overviews`, which has no assessment, keeps its short form.
+/// The overview of each service, at the level of the targets if there is an assessment.
+pub(super) fn overviews(summary: &Summary, assessment: Option<&Assessment>) -> Vec<Overview> {
+    let level = assessment.map_or(RtoLevel::FullRecovery, |all| all.targets.level());
     let flag = if assessment.is_some() { Problem::flag_in_words } else { Problem::flag };
     let entry = |cell: &CellSummary, service: &str, problems: ProblemsOf| {
         let assessed = assessment.and_then(|all| annotate::find(all, cell));
         let accepts_loss = assessed.is_some_and(|assessed| assessed.loss_within_target);
-        let mut entry = cell_result(cell, service, |cell, one| problems(cell, one, accepts_loss));
+        let mut entry =
+            cell_result(cell, service, level, |one| problems(cell, one, level, accepts_loss));
         if let Some((all, assessed)) = assessment.zip(assessed) {
             annotate::headline(&mut entry, cell, all, assessed, service);
         }
@@ -175,10 +167,9 @@ pub(super) fn assessed_overviews(
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
         let row = |cell: &CellSummary| {
-            let problems_of: ProblemsOf =
-                |cell: &CellSummary, service: &ServiceSummary, accepts_loss| {
-                    service_problems(cell, service, accepts_loss).into_iter().flatten().collect()
-                };
+            let problems_of: ProblemsOf = |cell, service, level, accepts_loss| {
+                service_problems(cell, service, level, accepts_loss).into_iter().flatten().collect()
+            };
             let mut cells: Vec<OverviewCell> =
                 services.iter().map(|service| entry(cell, service, problems_of)).collect();
             let split_brain =
@@ -210,43 +201,6 @@ pub(super) fn assessed_overviews(
     services.iter().map(service_table).collect()
 }
 
-/// The [`level`] of each cell, which reports no longer show.
-/// `None` unless the disasters have rates.
-pub fn levels(summary: &Summary) -> Option<Overview> {
-    let services = overviews(summary);
-    let Overview { columns, rows, .. } =
-        services.first().filter(|overview| overview.corner == "design")?;
-    if summary.years.is_empty() {
-        return None;
-    }
-    let overview_cell = |design: &str, disaster: &str| {
-        let matches =
-            |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
-        let cell = summary.cells.iter().find(matches).filter(|cell| !cell.services.is_empty());
-        let value = cell.map(|cell| level(cell).map_or("none".to_owned(), |one| one.to_string()));
-        let lacking = value.is_none();
-        OverviewCell {
-            value: value.unwrap_or_else(|| "n/a".into()),
-            lacking,
-            ..OverviewCell::default()
-        }
-    };
-    let row = |(design, _): &(String, Vec<OverviewCell>)| {
-        let run = |cell: &&CellSummary| cell.architecture == *design && !cell.services.is_empty();
-        let lowest = summary.cells.iter().filter(run).min_by_key(|cell| level(cell));
-        let lowest = lowest.map_or("", |cell| &cell.disaster);
-        let disasters = columns.iter().map(String::as_str).chain([lowest]);
-        (design.clone(), disasters.map(|disaster| overview_cell(design, disaster)).collect())
-    };
-    Some(Overview {
-        title: "Rating from 1 to 6 by RTO and RPO of the worst run (hadr's own thresholds)"
-            .to_owned(),
-        corner: "design",
-        columns: columns.iter().cloned().chain(["lowest level".to_owned()]).collect(),
-        rows: rows.iter().map(row).collect(),
-    })
-}
-
 /// The inapplicable disasters, grouped by reason.
 pub fn not_applicable(summary: &Summary) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
@@ -264,22 +218,23 @@ pub fn not_applicable(summary: &Summary) -> Vec<(&str, Vec<&str>)> {
 pub(super) fn cell_result(
     cell: &CellSummary,
     service: &str,
-    problems: impl Fn(&CellSummary, &ServiceSummary) -> Vec<Problem>,
+    level: RtoLevel,
+    problems: impl Fn(&ServiceSummary) -> Vec<Problem>,
 ) -> CellResult {
     let Some(service) = cell.services.iter().find(|one| one.name == service) else {
         return CellResult { value: "n/a".into(), lacking: true, problems: Vec::new() };
     };
-    let seen = service.rto.p50.as_ref().map(|p50| p50.at);
-    let mut problems = problems(cell, service);
-    let noticed = service.noticed;
-    let has_outage = !has_no_outage(service);
+    let recovery @ RtoSummary { rto, noticed, .. } = &service.recovery[level];
+    let seen = rto.p50.as_ref().map(|p50| p50.at);
+    let mut problems = problems(service);
+    let has_outage = !has_no_outage(recovery);
     if !has_outage && 0 < noticed.events {
         let share = Some((noticed.events, noticed.of));
         problems.insert(0, Problem { share, ..Problem::always("outage", Ink::Doubt) });
     }
-    let value = match (seen, service.rto.max) {
+    let value = match (seen, rto.max) {
         (Some(at), _) if has_outage => rto_text(at),
-        (None, Some(Rto::LongerThan(_))) => match service.rto.sorted.first() {
+        (None, Some(Rto::LongerThan(_))) => match rto.sorted.first() {
             Some(least @ Rto::LongerThan(_)) => rto_text(*least),
             Some(Rto::Lasted(_)) | None => "?".to_owned(),
         },
@@ -290,33 +245,38 @@ pub(super) fn cell_result(
 }
 
 /// Whether the median RTO is zero, or the maximum if there are too few runs.
-pub(super) fn has_no_outage(service: &ServiceSummary) -> bool {
-    let shown = service.rto.p50.as_ref().map(|p50| p50.at).or(service.rto.max);
+pub(super) fn has_no_outage(RtoSummary { rto, .. }: &RtoSummary) -> bool {
+    let shown = rto.p50.as_ref().map(|p50| p50.at).or(rto.max);
     shown.is_none_or(|rto| rto == Rto::Lasted(SimDuration::ZERO))
 }
 
-/// The flags to show next to a service's RTO.
+/// The flags to show next to a service's time to full recovery.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    problems(cell, service).into_iter().map(Problem::flag).collect()
+    problems(cell, service, RtoLevel::FullRecovery).into_iter().map(Problem::flag).collect()
 }
 
-pub(super) fn problems(cell: &CellSummary, service: &ServiceSummary) -> Vec<Problem> {
+pub(super) fn problems(
+    cell: &CellSummary,
+    service: &ServiceSummary,
+    level: RtoLevel,
+) -> Vec<Problem> {
     let split_brain = worst_grade(cell, Some(&service.name))
         .and_then(|seen| split_brain_problem(&seen, seen.name));
-    in_order(service_problems(cell, service, false), [split_brain, None])
+    in_order(service_problems(cell, service, level, false), [split_brain, None])
 }
 
 /// Like [`problems`], with the dual-active duration on a separate line to save width.
 fn problems_and_window(
     cell: &CellSummary,
     service: &ServiceSummary,
+    level: RtoLevel,
     accepts_loss: bool,
 ) -> Vec<Problem> {
     let seen = worst_grade(cell, Some(&service.name));
     let split_brain = seen.as_ref().and_then(|seen| split_brain_problem(seen, seen.name));
     let window = seen.and_then(|seen| seen.window);
     let window = window.map(|window| Problem::always(&format!("for {window}"), Ink::Doubt));
-    in_order(service_problems(cell, service, accepts_loss), [split_brain, window])
+    in_order(service_problems(cell, service, level, accepts_loss), [split_brain, window])
 }
 
 /// Puts a split brain between the flags for availability and those for data.
@@ -328,15 +288,22 @@ fn in_order(service: [Option<Problem>; 6], split_brain: [Option<Problem>; 2]) ->
 fn service_problems(
     cell: &CellSummary,
     service: &ServiceSummary,
+    level: RtoLevel,
     accepts_loss: bool,
 ) -> [Option<Problem>; 6] {
     let (loss, loss_ink) =
         if accepts_loss { ("loss within RPO", Ink::Faint) } else { ("data loss", Ink::Bad) };
+    let RtoSummary { censored, noticed, .. } = service.recovery[level];
+    // These two are inferred from outages. At the service level, the assessment has measured them.
+    let inferred = |name, runs| {
+        let problem = Problem::counted(name, (runs, service.runs), Ink::Doubt);
+        problem.filter(|_| level == RtoLevel::FullRecovery)
+    };
     [
         cell.has_no_injection().then(|| Problem::always("no valid injection", Ink::Doubt)),
-        Problem::counted("not recovered", (service.censored, service.runs), Ink::Bad),
-        Problem::counted("intermittent", (service.fitful, service.runs), Ink::Doubt),
-        Problem::counted("partial outage", (service.partial, service.runs), Ink::Doubt),
+        Problem::counted("not recovered", (censored, noticed.of), Ink::Bad),
+        inferred("intermittent", service.fitful),
+        inferred("partial outage", service.partial),
         Problem::counted(loss, (service.lost.events, service.lost.of), loss_ink),
         Problem::counted("partial writes", (service.halved, service.runs), Ink::Bad),
     ]
@@ -374,7 +341,7 @@ mod tests {
 
     #[test]
     fn cell_flags_divergence_and_loss() {
-        let overviews = overviews(&summarize(&sample::comparison(120)));
+        let overviews = overviews(&summarize(&sample::comparison(120)), None);
         let [Overview { columns, rows, .. }] = &overviews[..] else { panic!("one service") };
         assert_eq!(columns.len(), 2);
         let (design, entries) = &rows[2];
@@ -392,7 +359,7 @@ mod tests {
             measure.rto = Rto::Lasted(SimDuration::from_secs(1_000));
             measure.unavailable = SimDuration::from_secs(unavailable);
             (measure.ack_gap, measure.damaged) = (Some(SimDuration::from_secs(ack_gap)), damaged);
-            let overview = overviews(&summarize(&comparison)).remove(0);
+            let overview = overviews(&summarize(&comparison), None).remove(0);
             overview.rows[1].1[0].flags.iter().map(|flag| flag.text.clone()).collect::<String>()
         };
         assert_eq!(flags(5, 5, false), "intermittent 1/10", "a late relapse");
@@ -406,7 +373,7 @@ mod tests {
         let pairs = summarize(&comparison).paired.len();
         comparison.records[1].iter_mut().for_each(sample::clear_faults);
         let summary = summarize(&comparison);
-        let OverviewCell { value, flags, .. } = &overviews(&summary)[0].rows[1].1[0];
+        let OverviewCell { value, flags, .. } = &overviews(&summary, None)[0].rows[1].1[0];
         assert_eq!([value, &flags[0].text], [NO_OUTAGE, "no valid injection"]);
         assert_eq!(summary.paired.len(), pairs - 1);
     }
@@ -430,7 +397,7 @@ mod tests {
             .iter()
             .zip('a'..)
             .map(|(row, name)| (name.to_string(), row.iter().copied().cloned().collect()));
-        let mut all = overviews(&summarize(&sample::comparison(1))).remove(0);
+        let mut all = overviews(&summarize(&sample::comparison(1)), None).remove(0);
         all.rows = rows.collect();
         assert_eq!(all.take_quiet(NO_OUTAGE), ["a", "c", "e"]);
         assert_eq!(all.rows.len(), 2);

@@ -1,7 +1,6 @@
 //! Renders the table of several systems for the terminal.
 
 use hadr_campaign::assessment::Assessment;
-use hadr_campaign::summary::Summary;
 use hadr_text::{paragraph, wrap_name};
 
 use super::annotate;
@@ -54,12 +53,14 @@ fn findings_section(findings: &[Finding<'_>], rows: &[PlaneRow<'_>], paint: Pain
     section("What the RTO does not show", &Vec::from_iter(lines), paint)
 }
 
-fn cell(summary: &Summary, all: &Assessment, row: &PlaneRow<'_>, disaster: &str) -> CellResult {
-    let mut cells = summary.cells.iter().zip(&all.cells);
+fn cell(all: &Assessment, row: &PlaneRow<'_>, disaster: &str) -> CellResult {
+    let mut cells = all.statistics.cells.iter().zip(&all.cells);
     let found =
         cells.find(|(one, _)| one.architecture == row.architecture && one.disaster == disaster);
     let Some((statistics, assessed)) = found else { return CellResult::default() };
-    let mut cell = cell_result(statistics, row.service, problems);
+    let level = all.targets.level();
+    let mut cell =
+        cell_result(statistics, row.service, level, |service| problems(statistics, service, level));
     annotate::headline(&mut cell, statistics, all, assessed, row.service);
     cell
 }
@@ -69,7 +70,8 @@ fn widest<'a>(texts: impl Iterator<Item = &'a str>) -> usize {
 }
 
 /// Empty unless the comparison covers several systems.
-pub(super) fn table(summary: &Summary, assessment: &Assessment, paint: Paint) -> String {
+pub(super) fn table(assessment: &Assessment, paint: Paint) -> String {
+    let summary = &assessment.statistics;
     let rows = rows(assessment);
     if rows.is_empty() {
         return String::new();
@@ -95,7 +97,7 @@ pub(super) fn table(summary: &Summary, assessment: &Assessment, paint: Paint) ->
         for row in plane {
             let mut entries = Vec::new();
             for disaster in &disasters {
-                let cell = cell(summary, assessment, row, disaster);
+                let cell = cell(assessment, row, disaster);
                 entries.push(entry(&cell));
                 findings.extend(cell.problems.into_iter().map(|problem| Finding {
                     name: problem.name + problem.share.map_or("", |_| " in some runs"),

@@ -1,17 +1,16 @@
 //! Assembles the screen and the files of a finished comparison.
 
-use hadr_campaign::Evaluation;
+use hadr_campaign::assessment::Assessment;
+use hadr_campaign::compare::Comparison;
 use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_check::CheckReport;
 use hadr_runner::Record;
 use hadr_systems::notes::Notes;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::page::{self, Language, Screened, Source};
 use super::runs_csv::{Labels, labelled_runs};
-use super::text::{self, Assessed};
-use super::{json, planes};
-use crate::evidence::Evidence;
+use super::{json, planes, text};
 use crate::hypothetical::Hypothetical;
 use crate::notes::{self, NoteStyle};
 use crate::run::text::TextOptions;
@@ -23,7 +22,9 @@ const FOOTER_LINES: usize = 2;
 
 /// A finished comparison.
 pub struct CompareResults {
-    pub evaluation: Evaluation,
+    pub assessment: Assessment,
+    /// The runs, with their computed phases.
+    pub runs: Comparison,
     pub notes: Notes,
     /// The value of `--mode`.
     pub mode: String,
@@ -59,19 +60,7 @@ pub struct Provenance<'a> {
 impl CompareResults {
     /// The content of `summary.json`.
     pub fn json(&self) -> Value {
-        let document = json::of_evaluation(&self.evaluation);
-        let mut document = json::with_modes(document, &self.mode, &self.modes);
-        json::write_harms_to(&self.evaluation.comparison, &mut document);
-        notes::write_to(&self.notes, &mut document);
-        document["evidence"] = json!(self.evidence());
-        document
-    }
-
-    /// `None` without targets.
-    fn evidence(&self) -> Option<Evidence> {
-        let assessment = &self.evaluation.assessment;
-        let answer = assessment.recommendation.as_ref().filter(|_| assessment.targets.are_set())?;
-        Some(super::answer::evidence(answer))
+        json::document(self)
     }
 
     /// Each path within the output folder, and its content.
@@ -81,7 +70,8 @@ impl CompareResults {
         inputs: &PageInputs,
         language: Language,
     ) -> Vec<(String, String)> {
-        let Evaluation { comparison, summary, assessment, .. } = &self.evaluation;
+        let assessment = &self.assessment;
+        let summary = &assessment.statistics;
         let hypothetical = Hypothetical::of_assessment(assessment);
         let delays = assessment.cells.iter().map(|cell| Some(cell.detection_delay_s?.0));
         let labels = Labels {
@@ -100,11 +90,11 @@ impl CompareResults {
             designs: &inputs.designs,
             disasters: &inputs.disasters,
         };
-        let page = page::page_with(summary, &source, language, document.clone(), &inputs.links);
+        let page = page::page(summary, &source, language, document.clone(), &inputs.links);
 
         let mut files = vec![
             ("summary.json".to_owned(), pretty(document)),
-            ("runs.csv".to_owned(), labelled_runs(comparison, &labels)),
+            ("runs.csv".to_owned(), labelled_runs(&self.runs, &labels)),
             ("manifest.json".to_owned(), pretty(manifest)),
             ("report.html".to_owned(), page),
         ];
@@ -122,9 +112,9 @@ impl CompareResults {
         has_gate: bool,
         folder: &str,
     ) -> String {
-        let Evaluation { comparison, summary, assessment, service_summary, .. } = &self.evaluation;
+        let assessment = &self.assessment;
         // Tables without runs would read as if the faults had been skipped.
-        if summary.runs == 0 {
+        if assessment.statistics.runs == 0 {
             return "No seed finished, so there is no result. Repeat the command to go on.\n"
                 .into();
         }
@@ -133,18 +123,16 @@ impl CompareResults {
         let is_brief = is_by_plane || may_abridge && self.has_brief_form();
 
         let hypothetical = Hypothetical::of_assessment(assessment);
-        let headline = if assessment.targets.full_recovery { summary } else { service_summary };
-        let assessment = &hypothetical.marked_assessment(assessment);
-        let assessed = Assessed { assessment, headline: &hypothetical.marked_summary(headline) };
-        let marked = &hypothetical.marked_summary(summary);
+        let mut marked = hypothetical.marked_assessment(assessment);
+        marked.statistics = hypothetical.marked_summary(&assessment.statistics);
         let mut page = if is_by_plane {
-            text::systems((marked, &inputs.designs), assessed, options)
+            text::systems(&marked, &inputs.designs, options)
         } else if is_brief {
-            text::one_screen(marked, assessment, options)
+            text::one_screen(&marked, options)
         } else if may_abridge {
-            text::by_service((marked, &inputs.designs), assessed, options)
+            text::by_service(&marked, &inputs.designs, options)
         } else {
-            text::full((marked, &inputs.designs), Some(assessed), options)
+            text::full(&marked, &inputs.designs, options)
         };
 
         let style = NoteStyle::with_page(options.paint, assessment.designs.len(), options.details);
@@ -154,7 +142,7 @@ impl CompareResults {
         let is_too_long = is_brief && SCREEN_LINES < lines;
         page += &if is_too_long { notes::screen_with_limit(&self.notes, style, 1) } else { notes };
         if !is_brief {
-            page += &text::digest_line(comparison.digest_of_digests(), options.paint);
+            page += &text::digest_line(self.runs.digest_of_digests(), options.paint);
         }
         let more = if may_abridge { "; all tables: --details" } else { "" };
         let files = format!("{folder}/report.html (data: summary.json, runs.csv{more})");
@@ -163,13 +151,13 @@ impl CompareResults {
 
     /// Whether the conclusions suffice: for a choice among DR designs, or without faults.
     fn has_brief_form(&self) -> bool {
-        let Evaluation { summary, assessment, .. } = &self.evaluation;
+        let assessment = &self.assessment;
         let designs = &assessment.designs;
         let are_dr_designs = 1 < designs.len()
             && designs.iter().all(|design| !design.hypothetical)
             && assessment.classes.iter().any(|class| class.is_site_level());
         let is_uneventful = assessment.inject_command.is_some()
-            && summary.cells.iter().all(|cell| cell.passed == cell.runs());
+            && assessment.statistics.cells.iter().all(|cell| cell.passed == cell.runs());
         assessment.targets.are_set() || are_dr_designs || is_uneventful
     }
 }

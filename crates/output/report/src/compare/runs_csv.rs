@@ -42,7 +42,6 @@ const HEADER: [&str; 25] = [
     "history_digest",
 ];
 
-/// These follow all released columns, the optional ones too, which keep their positions.
 const SERVICE_LEVEL_HEADER: [&str; 9] = [
     "service_rto_s",
     "service_rto_censored",
@@ -80,15 +79,7 @@ pub struct Labels<'a> {
     pub detection_delays: &'a [Option<SimDuration>],
 }
 
-/// Renders all runs of a comparison. The column `mode` is empty, because records do not have it.
-///
-/// # Errors
-/// Never fails.
-pub fn runs(comparison: &Comparison) -> Result<String, csv::Error> {
-    Ok(labelled_runs(comparison, &Labels::default()))
-}
-
-/// Like [`runs`], with the columns that `labels` supplies.
+/// Renders all runs of a comparison.
 pub fn labelled_runs(comparison: &Comparison, labels: &Labels<'_>) -> String {
     let services = comparison.records.iter().flatten().flat_map(|record| &record.services);
     let phases = &PhaseColumns::of(services);
@@ -232,7 +223,7 @@ mod tests {
 
     #[test]
     fn runs_csv_matches_snapshot() {
-        let text = runs(&sample::comparison(3)).expect("writing to memory succeeds");
+        let text = labelled_runs(&sample::comparison(3), &Labels::default());
         expect_file!["../golden/runs.csv"].assert_eq(&text);
         assert_eq!(text.lines().count(), 1 + 5 * 3);
     }

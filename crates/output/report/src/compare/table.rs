@@ -3,8 +3,8 @@
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellAssessment};
 use hadr_campaign::summary::{
-    CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, ServiceSummary, Share,
-    Summary, graded,
+    CellSummary, Difference, Paired, Quantile, ResourceSummary, Rpo, Rto, RtoSummary,
+    ServiceSummary, Share, Summary, graded,
 };
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::ServiceRecord;
@@ -56,14 +56,9 @@ const COLUMNS: [(&str, &str); 9] = [
     ("RTO vs first", "median RTO difference from the first design, paired by seed"),
 ];
 
-/// Builds all tables of a comparison, in plan order.
-pub fn tables(summary: &Summary) -> Vec<Table> {
-    assessed_tables(summary, None)
-}
-
-/// Like [`tables`]. With an assessment, an RTO of zero is shown as below the probes' resolution,
-/// and a loss within the RPO target is not highlighted.
-pub(super) fn assessed_tables(summary: &Summary, assessment: Option<&Assessment>) -> Vec<Table> {
+/// Builds all tables of a comparison, in plan order. With an assessment, an RTO of zero is shown as
+/// below the probes' resolution, and a loss within the RPO target is not highlighted.
+pub(crate) fn tables(summary: &Summary, assessment: Option<&Assessment>) -> Vec<Table> {
     let mut found: Vec<Table> = Vec::new();
     for cell in &summary.cells {
         for service in &cell.services {
@@ -129,7 +124,7 @@ fn entries(
     let accepts_loss = assessed.is_some_and(|assessed| assessed.loss_within_target);
     let loss = |entry: Entry| Entry { ink: entry.ink.filter(|_| !accepts_loss), ..entry };
 
-    let rto = &service.rto;
+    let RtoSummary { rto, censored, .. } = service.full_recovery();
     let max = Entry {
         value: rto.max.map_or(NO_VALUE.into(), text),
         beneath: percent("≤", rto.beyond_max),
@@ -140,7 +135,7 @@ fn entries(
         quantile(rto.p95.as_ref(), text),
         quantile(rto.p99.as_ref(), text),
         max,
-        share(service.censored, service.runs, None),
+        share(*censored, service.runs, None),
         loss(share(service.lost.events, service.lost.of, Some(&service.lost))),
         loss(rpo(service)),
         split_brain(cell, &service.name),

@@ -7,12 +7,10 @@ use hadr_check::CheckReport;
 use hadr_runner::Record;
 use hadr_text::{paragraph, plural, rounded, width, wrap_name};
 
-use super::annual::years;
-use super::decision::decision;
-use super::overview::{NO_OUTAGE, Overview, OverviewCell, assessed_overviews, not_applicable};
+use super::overview::{NO_OUTAGE, Overview, OverviewCell, not_applicable, overviews};
 use super::risks::critical_risks;
-use super::table::{Entry, Row, Table, assessed_tables};
-use super::{brief, conclusion, figures, impact, planes_text};
+use super::table::{Entry, Row, Table, tables};
+use super::{annual, brief, conclusion, decision, figures, impact, planes_text};
 use crate::format::labels::display_label;
 use crate::format::paint::{Ink, Paint, bar};
 use crate::run::json::hex;
@@ -33,56 +31,48 @@ the first design; it reads shorter, longer or unknown if one or both designs did
 /// Above this count of tables or designs, tables are shown only with `--details`.
 const DEFAULT_TABLES_MAX: usize = 12;
 
-/// An assessment, and the statistics at the level of its headline.
-#[derive(Clone, Copy)]
-pub struct Assessed<'a> {
-    pub assessment: &'a Assessment,
-    pub headline: &'a Summary,
-}
-
-/// Renders the full report. `digest` is the combined digest and `reproduce` the command that
-/// repeats the comparison.
+/// Renders the tables of runs whose scenarios are missing, and which therefore have no assessment.
+/// `digest` is the combined digest and `reproduce` the command that repeats the comparison.
 pub fn compare(
-    results: (&Summary, &[(Layout, CheckReport)]),
+    (summary, designs): (&Summary, &[(Layout, CheckReport)]),
     options: TextOptions,
     digest: u64,
     reproduce: &str,
 ) -> String {
-    let tables = full(results, None, options);
-    format!("{tables}{}reproduce: {reproduce}\n", digest_line(digest, options.paint))
+    let mut page = statistics(summary, None, designs, options);
+    objectives(&mut page, summary, options);
+    verdicts(&mut page, summary, options.paint);
+    format!("{page}{}reproduce: {reproduce}\n", digest_line(digest, options.paint))
 }
 
 /// Renders only the conclusions.
-pub(super) fn one_screen(
-    summary: &Summary,
-    assessment: &Assessment,
-    options: TextOptions,
-) -> String {
-    let mut page = brief::render(assessment, summary, options);
+pub(super) fn one_screen(assessment: &Assessment, options: TextOptions) -> String {
+    let mut page = brief::render(assessment, options);
     if assessment.recommendation.is_none() {
-        objectives(&mut page, summary, options);
+        objectives(&mut page, &assessment.statistics, options);
     }
     page
 }
 
 /// Renders several systems as one table, with conclusions if there is a choice to make.
 pub(super) fn systems(
-    (summary, designs): (&Summary, &[(Layout, CheckReport)]),
-    Assessed { assessment, headline }: Assessed<'_>,
+    assessment: &Assessment,
+    designs: &[(Layout, CheckReport)],
     options: TextOptions,
 ) -> String {
+    let summary = &assessment.statistics;
     let paint = options.paint;
-    let mut page = planes_text::table(headline, assessment, paint);
+    let mut page = planes_text::table(assessment, paint);
     write_not_applicable(&mut page, summary);
     let described = designs.iter().filter(|(design, _)| !design.about.is_empty());
     let described = described.map(|(design, _)| (&*design.name, design.about.replace('\n', " ")));
     page.push_str(&conclusion::section("Designs", &Vec::from_iter(described), paint));
     page.push_str(&critical_risks(designs, paint));
     if assessment.recommendation.is_some() {
-        page.push_str(&format!("\n{}", brief::render(assessment, summary, options)));
+        page.push_str(&format!("\n{}", brief::render(assessment, options)));
     } else if !assessment.trade_off.is_empty() {
         // The trade-off weighs only the worst service, which hides how many systems fail.
-        page.push_str(&brief::designs(assessment, summary, options));
+        page.push_str(&brief::designs(assessment, options));
     }
     if assessment.recommendation.is_none() {
         page.push_str(&conclusion::unknown(assessment, options));
@@ -95,17 +85,18 @@ pub(super) fn systems(
 
 /// Renders the conclusions, and then the RTO of each service as their evidence.
 pub(super) fn by_service(
-    (summary, designs): (&Summary, &[(Layout, CheckReport)]),
-    Assessed { assessment, headline }: Assessed<'_>,
+    assessment: &Assessment,
+    designs: &[(Layout, CheckReport)],
     options: TextOptions,
 ) -> String {
+    let summary = &assessment.statistics;
     let paint = options.paint;
-    let mut page = brief::render(assessment, summary, options);
+    let mut page = brief::render(assessment, options);
     objectives(&mut page, summary, options);
     page.push_str(&critical_risks(designs, paint));
 
     let mut tables = String::new();
-    for overview in assessed_overviews(headline, Some(assessment)) {
+    for overview in overviews(summary, Some(assessment)) {
         write_overview(&mut tables, overview, NO_OUTAGE, paint);
     }
     // An interrupted comparison may have no finished run.
@@ -138,32 +129,49 @@ fn write_not_applicable(page: &mut String, summary: &Summary) {
 
 /// Renders all tables. The conclusions come last, so that they are on screen at the end.
 pub(super) fn full(
-    (summary, designs): (&Summary, &[(Layout, CheckReport)]),
-    assessed: Option<Assessed<'_>>,
-    TextOptions { paint, details }: TextOptions,
+    assessment: &Assessment,
+    designs: &[(Layout, CheckReport)],
+    options: TextOptions,
 ) -> String {
-    let assessment = assessed.map(|assessed| assessed.assessment);
-    let headline = assessed.map_or(summary, |assessed| assessed.headline);
+    let summary = &assessment.statistics;
+    let paint = options.paint;
 
     let mut page = String::new();
-    if let Some(assessment) = assessment.filter(|assessment| assessment.inject_command.is_some()) {
+    if assessment.inject_command.is_some() {
         page.push_str(&conclusion::headline(assessment, paint));
     }
-    let (runs, root) = (summary.runs, summary.root);
+    page.push_str(&statistics(summary, Some(assessment), designs, options));
+    page.push_str(&annual::table(assessment, paint));
+    page.push_str(&decision::table(assessment, paint));
+    objectives(&mut page, summary, options);
+    verdicts(&mut page, summary, paint);
+    page.push_str(&planes_text::table(assessment, paint));
+    page.push_str(&brief::computed_phases(assessment, paint));
+    format!("{page}\n{}", brief::render(assessment, options))
+}
+
+/// Renders the overview of each service, and the table of each disaster and service.
+fn statistics(
+    summary: &Summary,
+    assessment: Option<&Assessment>,
+    designs: &[(Layout, CheckReport)],
+    TextOptions { paint, details }: TextOptions,
+) -> String {
+    let Summary { runs, root, .. } = *summary;
     let last = (root + runs).saturating_sub(1);
     let range = run_range(summary.fewest_runs(), runs);
-    page.push_str(&match runs {
+    let mut page = match runs {
         1 => format!("1 run per design and disaster, seed {root}\n"),
         _ => format!("{range} per design and disaster, seeds {root} to {last}\n"),
-    });
+    };
     page.push_str(OVERVIEW_LEGEND);
     page.extend(assessment.map(|assessment| figures::level(&assessment.targets) + "\n"));
     page.push_str(&critical_risks(designs, paint));
-    for overview in assessed_overviews(headline, assessment) {
+    for overview in overviews(summary, assessment) {
         write_overview(&mut page, overview, NO_OUTAGE, paint);
     }
     write_not_applicable(&mut page, summary);
-    let tables = assessed_tables(summary, assessment);
+    let tables = tables(summary, assessment);
     if details || tables.len().max(designs.len()) <= DEFAULT_TABLES_MAX {
         page.push_str(DETAILS_LEGEND);
         page.extend(assessment.map(|_| "In these tables, RTO is the time to full recovery.\n"));
@@ -174,20 +182,6 @@ pub(super) fn full(
     } else {
         let hint = "For RPO, confidence intervals and RTO phases, use --details or the report.";
         page.push_str(&format!("\n{}\n", paint.with(Ink::Faint, hint)));
-    }
-    let mut known = headline.years.clone();
-    for design in assessment.iter().flat_map(|assessment| &assessment.designs) {
-        let is_known = design.headline.availability_ppm.is_some();
-        known.retain(|year| is_known || year.architecture != design.architecture);
-    }
-    page.push_str(&years(&known, runs, paint));
-    page.push_str(&summary.decision.as_ref().map_or(String::new(), |one| decision(one, paint)));
-    objectives(&mut page, summary, TextOptions { paint, details });
-    verdicts(&mut page, summary, paint);
-    if let Some(assessment) = assessment {
-        page.push_str(&planes_text::table(headline, assessment, paint));
-        let conclusions = brief::render(assessment, summary, TextOptions { paint, details });
-        page.push_str(&format!("{}\n{conclusions}", brief::computed_phases(assessment, paint)));
     }
     page
 }

@@ -35,8 +35,12 @@ const TEXT: i32 = 872;
 const COLUMN: i32 = 4;
 
 pub(super) fn draw(table: &Table, lines: &[Line<'_>]) -> Option<String> {
-    let all =
-        || lines.iter().filter_map(|line| line.service).flat_map(|service| &service.rto.sorted);
+    let all = || {
+        lines
+            .iter()
+            .filter_map(|line| line.service)
+            .flat_map(|service| &service.full_recovery().rto.sorted)
+    };
     let (has_zero, censored) =
         (all().any(|rto| rto.span().is_zero()), all().any(|rto| rto.censored()));
     let within = all().filter(|rto| !rto.censored() && !rto.span().is_zero()).map(|rto| rto.span());
@@ -98,7 +102,7 @@ fn row(canvas: &Canvas<'_>, line: &Line<'_>, place: (i32, RGBColor), scale: &Sca
     let (left, right) = scale.ends();
     canvas.line((left, base), (right, base), (LIGHT, 1))?;
     histogram(canvas, service, (base, colour), scale)?;
-    let rto = &service.rto;
+    let rto = &service.full_recovery().rto;
     for (quantile, n) in [&rto.p50, &rto.p95, &rto.p99].into_iter().zip(0..) {
         if let Some(quantile) = quantile {
             interval(canvas, quantile, (base + 7 + n * 7, darken(colour, n)), scale)?;
@@ -129,7 +133,7 @@ fn histogram(
     let (base, colour) = place;
     let axis = scale.ends().0;
     let (mut columns, mut zero, mut censored) = (BTreeMap::<i32, i32>::new(), 0, 0);
-    for rto in &service.rto.sorted {
+    for rto in &service.full_recovery().rto.sorted {
         match rto {
             Rto::LongerThan(_) => censored += 1,
             Rto::Lasted(SimDuration::ZERO) => zero += 1,
@@ -144,7 +148,7 @@ fn histogram(
         let height = (HISTOGRAM_HEIGHT * count / most).max(2);
         canvas.fill((left, base - height), (left + COLUMN - 1, base), colour)?;
     }
-    let all = i32::try_from(service.rto.sorted.len()).unwrap_or(i32::MAX).max(1);
+    let all = i32::try_from(service.full_recovery().rto.sorted.len()).unwrap_or(i32::MAX).max(1);
     for (at, count, colour) in [(ZERO, zero, colour), (CENSORED_X, censored, BAD)] {
         if 0 < count {
             let height = ((HISTOGRAM_HEIGHT - 12) * count / all).max(2);

@@ -30,7 +30,7 @@ pub struct Plot {
 /// Plots the RTO distribution and any recovery phases for each disaster and service.
 pub fn plots(summary: &Summary) -> Vec<Plot> {
     let names = phase_names(summary);
-    tables(summary).iter().flat_map(|table| table_plots(summary, table, &names)).collect()
+    tables(summary, None).iter().flat_map(|table| table_plots(summary, table, &names)).collect()
 }
 
 /// Extracts the value to plot from a service's summary.
@@ -53,7 +53,7 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
                 let found = cell.services.iter().find(|one| one.name == service);
                 // If no fault was injected, a zero would wrongly appear as the best point.
                 let is_meaningful = |service: &&ServiceSummary| {
-                    !cell.has_no_injection() || 0 < service.noticed.events
+                    !cell.has_no_injection() || 0 < service.full_recovery().noticed.events
                 };
                 found.filter(is_meaningful).map(point).unwrap_or_default()
             };

@@ -156,7 +156,8 @@ fn bars(
         }
     }
     let end = (scale.position(reached) + 8, top + 13);
-    let recovered = service.noticed.events.saturating_sub(service.censored);
+    let recovered =
+        service.full_recovery().noticed.events.saturating_sub(service.full_recovery().censored);
     let text = if recovered < service.runs {
         format!("{} ({recovered} of {} runs)", rounded(reached), service.runs)
     } else {

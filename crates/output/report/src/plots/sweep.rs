@@ -35,7 +35,7 @@ pub(super) struct Estimate {
 pub(super) type Point = [Option<Estimate>; 2];
 
 pub(super) fn rto(service: &ServiceSummary) -> Point {
-    [&service.rto.p50, &service.rto.p95].map(|quantile| {
+    [&service.full_recovery().rto.p50, &service.full_recovery().rto.p95].map(|quantile| {
         let Quantile { at, lower, upper, .. } = quantile.as_ref()?;
         let ends = [lower.span(), upper.span()];
         Some(Estimate { ends, at: at.span(), open: at.censored(), unbounded: upper.censored() })

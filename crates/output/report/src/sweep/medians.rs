@@ -16,7 +16,7 @@ use crate::format::paint::{Ink, Paint};
 pub(super) fn table(results: &SweepResults<'_>, paint: Paint) -> Option<String> {
     let mut rows = Vec::from_iter(results.rows());
     rows.first()?;
-    if rows.iter().all(|row| row.service.rto.p50.is_none()) {
+    if rows.iter().all(|row| row.service.full_recovery().rto.p50.is_none()) {
         let runs = Level::MEDIAN.sample_min();
         let note = format!("A median and its confidence interval need at least {runs} runs.");
         return Some(paint.with(Ink::Faint, &note));
@@ -30,7 +30,7 @@ pub(super) fn table(results: &SweepResults<'_>, paint: Paint) -> Option<String> 
     };
     let mut lines = vec![line("", "service", "RTO".into(), "failover time".into())];
     lines.extend(rows.iter().map(|row| {
-        let rto = estimate(row.service.rto.p50.as_ref(), rto_text);
+        let rto = estimate(row.service.full_recovery().rto.p50.as_ref(), rto_text);
         line(&row.cell.architecture, &row.service.name, rto, failover(row))
     }));
     let title = paint.with(Ink::Strong, "Medians with 95 % confidence intervals");

@@ -21,7 +21,7 @@ use super::format::paint::{Ink, Paint};
 pub fn table(summary: &Summary, parameters: &[&str], paint: Paint) -> String {
     let mut page = String::new();
     let corner = parameters.join(" · ");
-    for table in tables(summary) {
+    for table in tables(summary, None) {
         let title = match &*table.disaster {
             "as it is" => table.service.clone(), // no separate disaster file
             disaster => format!("{} under {disaster}", table.service),

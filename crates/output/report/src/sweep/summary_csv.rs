@@ -33,7 +33,7 @@ pub fn table(results: &SweepResults<'_>) -> String {
         let is_untested = cell.has_no_injection().then_some("not-injected");
         let is_lower_bound = service.rpo_at_least.then_some("lower-bound");
         let statistics = [
-            quantiles("rto", &service.rto, finite, is_untested),
+            quantiles("rto", &service.full_recovery().rto, finite, is_untested),
             quantiles("failover", &failover.time, finite, is_untested),
             quantiles("rpo", &service.rpo, audited, is_untested.or(is_lower_bound)),
         ];

@@ -2,7 +2,6 @@
 
 mod data;
 
-use hadr_campaign::assessment::Assessment;
 use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_campaign::screen::Ranking;
 use hadr_campaign::summary::Summary;
@@ -96,14 +95,8 @@ pub struct Source<'a> {
     pub disasters: &'a [(String, String)],
 }
 
-/// Renders the HTML file from statistics alone: it has no computed phases and no recommendation.
-pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
-    let document = super::json::document(summary, &Assessment::of_summary(summary));
-    page_with(summary, source, language, document, &[])
-}
-
-/// Like [`page`], with the whole `summary.json` and the replication links of each design.
-pub fn page_with(
+/// Renders the HTML file. `document` is `summary.json`, and `links` has each design's replication.
+pub fn page(
     summary: &Summary,
     source: &Source<'_>,
     language: Language,

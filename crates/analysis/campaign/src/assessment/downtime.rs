@@ -3,14 +3,11 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::ServiceMeasure;
 
-use crate::compare::{Comparison, counted_runs};
-use crate::year::YEAR;
-
 /// The length of the union of the services' outages in one run.
 ///
 /// An outage spans short gaps in which requests were served. The union is therefore scaled by the
 /// share of outage time in which the services were unavailable.
-pub(crate) fn any_service_down<'a>(
+pub(super) fn any_service_down<'a>(
     services: impl IntoIterator<Item = &'a ServiceMeasure>,
 ) -> SimDuration {
     let [mut longest, mut unavailable, mut spanned, mut union] = [SimDuration::ZERO; 4];
@@ -31,29 +28,10 @@ pub(crate) fn any_service_down<'a>(
 }
 
 /// The mean of `durations`, or zero if there are none.
-pub(crate) fn mean(durations: impl Iterator<Item = SimDuration>) -> SimDuration {
+pub(super) fn mean(durations: impl Iterator<Item = SimDuration>) -> SimDuration {
     let (sum, count) =
         durations.fold((0, 0), |(sum, count), one| (sum + u128::from(one.as_nanos()), count + 1));
     SimDuration::from_nanos(u64::try_from(sum / u128::max(count, 1)).unwrap_or(u64::MAX))
-}
-
-/// The annual total of a duration that occurs once in `every`.
-pub(crate) fn per_year(duration: SimDuration, every: SimDuration) -> SimDuration {
-    duration.scaled(YEAR.as_nanos(), every.as_nanos().max(1))
-}
-
-/// The expected annual value of `metric` over `services`, for each disaster that has a rate.
-pub(crate) fn annual_by_disaster<'a>(
-    comparison: &'a Comparison,
-    design: &'a str,
-    services: &'a [&str],
-    metric: crate::lead::Impact,
-) -> impl Iterator<Item = (String, SimDuration)> {
-    let cells = comparison.plan.cells.iter().zip(&comparison.records);
-    cells.filter(move |(cell, _)| cell.architecture == design).filter_map(move |(cell, records)| {
-        let each = counted_runs(records).map(|run| crate::lead::impact(run, services, metric));
-        Some((cell.disaster.clone(), per_year(mean(each), cell.every?)))
-    })
 }
 
 #[cfg(test)]
