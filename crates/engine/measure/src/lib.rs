@@ -393,11 +393,6 @@ impl Measures {
             && self.services.iter().all(|service| service.is_responsive_since(last))
     }
 
-    /// Returns the service's current latency threshold for an outage.
-    pub fn latency_threshold(&self, service: ServiceName) -> Option<SimDuration> {
-        self.services.get(service.0 as usize).map(outage::Tracker::threshold)
-    }
-
     /// Returns the results. Ongoing outages are censored when the load stopped, or otherwise at
     /// `end`.
     pub fn finish(self, end: SimTime) -> Measured {

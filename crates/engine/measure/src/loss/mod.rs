@@ -59,12 +59,6 @@ impl Loss {
     pub fn of_one_side(self) -> Loss {
         Loss { rpo: self.rpo.filter(|_| 0 < self.lost_ops), ..self }
     }
-
-    /// Whether writes were lost although `rpo` is zero, because all were acknowledged after the
-    /// last onset.
-    pub fn is_ageless(self) -> bool {
-        0 < self.lost_ops && self.rpo == Some(SimDuration::ZERO)
-    }
 }
 
 #[derive(Clone, Copy, Debug)]
