@@ -489,7 +489,7 @@ fn import_errors_have_locations() {
     assert_error(
         "<configuration>\n<property>\n</configuration>",
         expect![[r#"
-            hdfs-site.xml:3:1: not well-formed XML: ill-formed document: expected `</property>`, but `</configuration>` was found; check the tags, and write < as &lt; and & as &amp; in a value
+            hdfs-site.xml:3:1: not well-formed XML: expected </property>, found </configuration>; check the tags, and write < as &lt; and & as &amp; in a value
         "#]],
     );
     assert_error(
@@ -506,9 +506,19 @@ fn import_errors_have_locations() {
         "#]],
     );
     assert_error(
+        &format!(
+            "<configuration>{}{}</configuration>",
+            "<a>".repeat(50_000),
+            "</a>".repeat(50_000)
+        ),
+        expect![[r#"
+            hdfs-site.xml:1:109: nested deeper than 32; close each element
+        "#]],
+    );
+    assert_error(
         &format!("<configuration>{}", "<a>".repeat(100_000)),
         expect![[r#"
-            hdfs-site.xml:1:109: nested deeper than 32
+            hdfs-site.xml:1:1: nested deeper than 32; close each element
         "#]],
     );
     assert_error(
@@ -571,7 +581,7 @@ fn rejects_binary_and_oversized_imports() {
         let files = Files([("h.xml".to_string(), bytes)].into());
         import(&paths, &files, &test_vocabulary()).unwrap_err().to_string()
     };
-    expect![[r#"h.xml: not UTF-8: line 2, byte 16 of the file; declare the file's encoding, as in <?xml version="1.0" encoding="GBK"?>"#]]
+    expect![[r#"h.xml:2:1: this line is not UTF-8; declare the file's encoding, as in <?xml version="1.0" encoding="GBK"?>"#]]
         .assert_eq(&of(b"<configuration>\n\xff\xfe".to_vec()));
     let oversized = vec![b' '; (1 << 20) + 1];
     expect!["h.xml: the file has 1048577 bytes; the limit is 1048576"].assert_eq(&of(oversized));

@@ -38,9 +38,11 @@ const AUTO_MSYNC: &str = "dfs.client.failover.observer.auto-msync-period";
 const OBSERVER: &str = "dfs.namenode.observer.enabled";
 
 /// The result of an import.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Imported {
-    /// A scenario, in TOML.
+    /// The scenario. Return it from `FileReader::generated` to load it.
+    pub document: toml_edit::DocumentMut,
+    /// The text of `document`, for the user's file.
     pub toml: String,
     /// `file:line: note` for each assumption or surprising interpretation.
     pub notes: Vec<String>,
@@ -203,7 +205,8 @@ impl Converter<'_> {
         let notes = inputs.containers.origins.distinct(notes);
         let writer =
             ScenarioWriter { vocabulary: self.vocabulary, cluster: &cluster, table, at: &at };
-        let toml = writer.toml(inputs, &written, (&notes, &unused));
+        let document = writer.document(inputs, &written, (&notes, &unused));
+        let toml = document.to_string();
         if FILE_BYTES_MAX < toml.len() {
             let message = format!("these files make a scenario of {} bytes", toml.len());
             let hint = format!(
@@ -211,7 +214,14 @@ impl Converter<'_> {
             );
             return Err(SpannedError::at(SourcePos::default(), message).hint(hint));
         }
-        Ok(Imported { toml, notes, unused, said: settings, client_only: cluster.client_only })
+        Ok(Imported {
+            document,
+            toml,
+            notes,
+            unused,
+            said: settings,
+            client_only: cluster.client_only,
+        })
     }
 
     /// Limits the observer setting to one NameNode, since the others have their own files.

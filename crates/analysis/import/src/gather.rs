@@ -214,17 +214,18 @@ fn stack(draft: &mut Draft<'_>, export: &Export) -> Result<Stack, Diagnostic> {
 
 /// The effective lines of `zoo.cfg` and its dynamic configuration file.
 fn zookeeper(draft: &mut Draft<'_>, export: &Export) -> Result<Vec<Line>, Diagnostic> {
-    let read = |source, text: &str| Ok(zoo_cfg::read_with_duplicates(source, text));
     let rows = draft.vocabulary.keys_of("zookeeper");
     let is_known = |key: &str| rows.contains_key(key) || key.starts_with("quorum.");
     let has_setting =
         |text: &str| signatures::zookeeper(text) || signatures::first_words(text).any(is_known);
-    let mut files = parse(draft, &ZOO_CFG, ("ZooKeeper setting", has_setting), read)?;
+    let mut files =
+        parse(draft, &ZOO_CFG, ("ZooKeeper setting", has_setting), crate::properties::read)?;
     let mut lines = [export.zoo_cfg.lines(), files.pop().unwrap_or_default()].concat();
     let has_servers = |lines: &[Line]| lines.iter().any(|line| line.key.starts_with("server."));
     if let Some(line) = lines.iter().rfind(|line| line.key == zoo_cfg::DYNAMIC_FILE).cloned() {
         if let Some(file) = file_beside(draft, &line.value, line.place)? {
-            let dynamic = zoo_cfg::read_with_duplicates(file.source, &file.text);
+            let dynamic = crate::properties::read(file.source, &file.text);
+            let dynamic = dynamic.map_err(|error| draft.diagnostic(error))?;
             lines.retain(|line| !(line.key.starts_with("server.") && has_servers(&dynamic)));
             lines.extend(dynamic);
         }
@@ -233,7 +234,7 @@ fn zookeeper(draft: &mut Draft<'_>, export: &Export) -> Result<Vec<Line>, Diagno
             draft.note(line.place, note);
         }
     }
-    let (effective, overridden) = zoo_cfg::split_duplicates(lines);
+    let (effective, overridden) = crate::properties::split_duplicates(lines);
     draft.overridden.extend(overridden.into_iter().map(|line| ("zookeeper", line)));
     Ok(effective)
 }

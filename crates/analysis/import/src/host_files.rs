@@ -7,10 +7,9 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
-use quick_xml::events::Event;
 
 use crate::options::lines;
-use crate::{same_host, text, well_formed};
+use crate::{same_host, text, xml};
 
 const SYNTAX: &str = "expected \"address name\" or \"host /site/rack\"; a rack starts with /";
 
@@ -62,6 +61,11 @@ fn read_row(mut words: Vec<&str>, place: SourcePos) -> Result<HostRow, SpannedEr
         let hint = format!("{SYNTAX}; pass a list of DataNodes with --workers");
         return Err(SpannedError::at(place, message).hint(hint));
     }
+    if words.iter().any(|word| text::is_undecoded(word)) {
+        return Err(
+            SpannedError::at(place, "this line is not UTF-8").hint("save the file as UTF-8")
+        );
+    }
     let rack = words.iter().position(|word| word.starts_with('/')).map(|at| words.remove(at));
     words.sort_by_key(|word| !is_address(word));
     let is_one_host = is_address(words[0]) || words.iter().all(|word| same_host(word, words[0]));
@@ -97,22 +101,15 @@ fn read_topology_map(source: usize, text: &str) -> Result<Vec<HostRow>, SpannedE
     if !text.contains("<topology") {
         return Err(expected(SourcePos { source, offset: 0 }));
     }
-    let (mut reader, mut rows) = (quick_xml::Reader::from_str(text), Vec::new());
-    loop {
-        let offset = usize::try_from(reader.buffer_position()).unwrap_or(usize::MAX);
-        let place = SourcePos { source, offset };
-        let event = reader.read_event().map_err(|error| well_formed::describe(error, place))?;
-        if let Event::Start(tag) | Event::Empty(tag) = &event
-            && tag.name().into_inner() == "node"
-        {
-            let [name, rack] =
-                ["name", "rack"].map(|key| tag.try_get_attribute(key).ok().flatten());
-            let (name, rack) = name.zip(rack).ok_or_else(|| expected(place))?;
-            rows.push(HostRow::in_rack(&name.value, &rack.value, place));
-        } else if event == Event::Eof {
-            return Ok(rows);
-        }
-    }
+    let document = xml::document(source, text)?;
+    let nodes = document.descendants().filter(|node| node.has_tag_name("node"));
+    let rows = nodes.map(|node| {
+        let place = SourcePos { source, offset: node.range().start };
+        let attributes = node.attribute("name").zip(node.attribute("rack"));
+        let (name, rack) = attributes.ok_or_else(|| expected(place))?;
+        Ok(HostRow::in_rack(name, rack, place))
+    });
+    rows.collect()
 }
 
 /// Reads `workers`, `slaves` or the `dfs.hosts` file: names separated by whitespace.

@@ -50,6 +50,7 @@ mod mysql_servers;
 mod options;
 mod pasting;
 mod patroni;
+mod properties;
 mod raw_settings;
 mod resources;
 mod routers;
@@ -63,7 +64,6 @@ mod stack;
 mod templates;
 mod text;
 mod unassessed;
-mod well_formed;
 mod write;
 mod xml;
 mod yaml;
@@ -106,6 +106,7 @@ pub use pasting::{Paste, import_pasted};
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::REDACTED;
 pub use secrets::printable_value;
+pub use toml_edit::DocumentMut;
 
 /// Imports configuration files as a scenario, using this crate's [`IMPORTER`].
 ///

@@ -11,8 +11,6 @@ use std::ops::Range;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
-use quick_xml::Reader;
-use quick_xml::events::Event;
 
 use crate::copies::CheckedCopy;
 use crate::elasticsearch::NODE_FILE;
@@ -22,7 +20,7 @@ use crate::flags::{
 };
 use crate::kafka::{PRODUCER, SERVER};
 use crate::krb5::KRB5_CONF;
-use crate::{FileFlag, Importer, Inputs, PathImport, impala_defaults, text, xml, yaml, zoo_cfg};
+use crate::{FileFlag, Importer, Inputs, PathImport, impala_defaults, text, xml, yaml};
 
 /// The standard name of each file that takes fragments.
 const FILES: [(&str, FileFlag); 11] = [
@@ -147,7 +145,8 @@ impl Snapshot {
             return self.paste_properties(flag, fragment);
         }
 
-        let keys = Vec::from_iter(zoo_cfg::read_lines(0, new).into_iter().map(|line| line.key));
+        let keys =
+            Vec::from_iter(crate::properties::effective(0, new).into_iter().map(|line| line.key));
         let mut is_pasted = false;
         for path in self.paths(&[flag]) {
             let old = self.text(&path)?;
@@ -225,33 +224,25 @@ fn without(text: &str, spans: &[Range<usize>]) -> String {
 
 /// The properties with these names, and the XML declaration, because the copy is in UTF-8.
 fn xml_elements(text: &str, keys: &[String]) -> Vec<Range<usize>> {
-    let (mut reader, mut spans) = (Reader::from_str(text), Vec::new());
-    let position =
-        |reader: &Reader<&[u8]>| usize::try_from(reader.buffer_position()).unwrap_or(text.len());
-    loop {
-        let start = position(&reader);
-        let is_property = match reader.read_event() {
-            Ok(Event::Decl(_)) => false,
-            Ok(Event::Empty(tag)) if tag.name().into_inner() == "property" => true,
-            Ok(Event::Start(tag)) if tag.name().into_inner() == "property" => {
-                if reader.read_to_end(tag.name()).is_err() {
-                    return spans;
-                }
-                true
+    let declaration = text.find("?>").filter(|_| text.starts_with("<?xml "));
+    let mut spans = Vec::from_iter(declaration.map(|end| 0..end + "?>".len()));
+    let mut steps = xml::parse(0, text).unwrap_or_default();
+    while let Some(step) = steps.pop() {
+        match step {
+            xml::Step::Property(property) if keys.contains(&property.name) => {
+                spans.push(property.element);
             }
-            Ok(Event::Eof) | Err(_) => return spans,
-            Ok(_) => continue,
-        };
-        let span = start..position(&reader);
-        if !is_property || names(&text[span.clone()]).iter().any(|name| keys.contains(name)) {
-            spans.push(span);
+            xml::Step::Include(include) => steps.extend(include.fallback.into_iter().flatten()),
+            xml::Step::Property(_) | xml::Step::Ignored(..) | xml::Step::SecondRoot(_) => {}
         }
     }
+    spans.sort_by_key(|span| span.start);
+    spans
 }
 
 /// The `key=value` lines with these keys, including their continuations.
 fn plain_lines(text: &str, keys: &[String]) -> Vec<Range<usize>> {
-    let lines = zoo_cfg::read_with_duplicates(0, text).into_iter();
+    let lines = crate::properties::readable(0, text).into_iter();
     let spans = lines.filter(|line| keys.contains(&line.key)).map(|line| {
         let start = line.place.offset;
         let mut ends = text[start..].match_indices('\n').map(|(at, _)| start + at);

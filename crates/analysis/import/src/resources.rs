@@ -264,6 +264,7 @@ mod tests {
             is_final: value.ends_with('!'),
             place: SourcePos::default(),
             resource: String::new(),
+            element: 0..0,
         };
         let loaded = Resources::load(properties.iter().map(property).collect(), &KeyIndex::new())?;
         Ok(loaded.properties.into_iter().map(|(name, set)| (name, set.value)).collect())
@@ -284,6 +285,7 @@ mod tests {
             is_final,
             place: SourcePos::default(),
             resource: String::new(),
+            element: 0..0,
         };
         let lines = [("1", false), ("", true), ("2", false)].map(property);
         assert_eq!(
@@ -301,6 +303,7 @@ mod tests {
                 is_final: false,
                 place: SourcePos::default(),
                 resource: String::new(),
+                element: 0..0,
             };
             let loaded =
                 Resources::load(values.iter().map(property).collect(), &KeyIndex::new()).unwrap();

@@ -1,9 +1,10 @@
 //! Decodes configuration files as the software that owns them does.
 //!
-//! XML declares its encoding (XML 1.0, section 4.3.3). The line-based formats are read as bytes, so
-//! their comments may use any superset of ASCII.
+//! A byte order mark decides the encoding, then an XML declaration (XML 1.0, section 4.3.3), and
+//! otherwise it is UTF-8. The daemons read the line-based formats as bytes, so invalid UTF-8 is no
+//! error there, and their comments may use any superset of ASCII.
 
-use encoding_rs::{DecoderResult, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, GBK, UTF_8, UTF_16BE, UTF_16LE};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader};
 
@@ -16,27 +17,48 @@ pub(crate) fn read(path: &str, reader: &dyn FileReader) -> Result<String, Diagno
 }
 
 pub(crate) fn decode(path: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
-    let error = |message: String| Diagnostic::of_file(path, message);
-    let (marked, bom_bytes) = marked_encoding(bytes);
-    let head = head(bytes);
     check_size(path, bytes)?;
-    let body = &bytes[bom_bytes..];
-    let text = if is_xml(&head) {
-        let encoding = xml_encoding(&head, marked).map_err(error)?;
-        let hint = r#"declare the file's encoding, as in <?xml version="1.0" encoding="GBK"?>"#;
-        strictly(encoding, body)
-            .map_err(|message| Diagnostic { hint: Some(hint.to_string()), ..error(message) })
-    } else if is_utf_16(marked) && !is_json(&head) {
-        Err(error("the file is UTF-16; save it as UTF-8".to_string()))
-    } else if is_utf_16(marked) || path.ends_with(".yml") || path.ends_with(".yaml") {
-        strictly(marked, body).map_err(error)
-    } else if body.contains(&0) {
-        Err(error("this is not a text file; pass an archive without a flag".to_string()))
-    } else {
-        let text = strictly(UTF_8, body).or_else(|_| strictly(GB18030, body));
-        text.or_else(|_| strictly(WINDOWS_1252, body)).map_err(error)
+    let error = |line, message: &str, hint: &str| Diagnostic {
+        line,
+        column: 1,
+        hint: Some(hint.to_string()),
+        ..Diagnostic::of_file(path, message)
     };
-    Ok(with_line_feeds(&text?))
+    let head = head(bytes);
+    let unsupported = || error(1, "this encoding is not supported", "save the file as UTF-8");
+    let declared = declared(&head, "encoding").map(|label| named(label).ok_or_else(unsupported));
+    let declared = declared.transpose()?;
+
+    let (text, encoding, is_malformed) = declared.unwrap_or(UTF_8).decode(bytes);
+    let text = with_line_feeds(&text);
+
+    let is_yaml = path.ends_with(".yml") || path.ends_with(".yaml");
+    let is_line_based = !is_xml(&head) && !is_json(&head) && !is_yaml;
+    let has_utf_16_mark = Encoding::for_bom(bytes).is_some_and(|(marked, _)| is_utf_16(marked));
+    let first_line_with = |character| text.lines().position(|line| line.contains(character));
+    // Hadoop's parser also rejects a declaration that contradicts the bytes.
+    if declared.is_some_and(|declared| is_utf_16(declared) != has_utf_16_mark) {
+        let message = match has_utf_16_mark {
+            true => "the file is UTF-16, but declares another encoding",
+            false => "the file declares UTF-16, but has no UTF-16 byte order mark",
+        };
+        return Err(error(1, message, "save it as UTF-8, and declare encoding=\"UTF-8\""));
+    }
+    if is_line_based && has_utf_16_mark {
+        return Err(error(1, "the file is UTF-16", "save it as UTF-8"));
+    }
+    if let Some(index) = first_line_with('\0').filter(|_| is_line_based) {
+        return Err(error(index + 1, "this is not a text file", "pass an archive without a flag"));
+    }
+    if is_malformed && (is_xml(&head) || is_yaml) {
+        let line = first_line_with(char::REPLACEMENT_CHARACTER).unwrap_or(0) + 1;
+        let hint = match is_yaml {
+            true => "save the file as UTF-8",
+            false => r#"declare the file's encoding, as in <?xml version="1.0" encoding="GBK"?>"#,
+        };
+        return Err(error(line, &format!("this line is not {}", encoding.name()), hint));
+    }
+    Ok(text)
 }
 
 fn head(bytes: &[u8]) -> String {
@@ -54,7 +76,7 @@ pub(crate) fn check_size(path: &str, bytes: &[u8]) -> Result<(), Diagnostic> {
 
 /// Decodes enough of any file to recognise its format.
 pub(crate) fn lossy(bytes: &[u8]) -> String {
-    with_line_feeds(&marked_encoding(bytes).0.decode(bytes).0)
+    with_line_feeds(&UTF_8.decode(bytes).0)
 }
 
 fn with_line_feeds(text: &str) -> String {
@@ -73,47 +95,21 @@ fn is_utf_16(encoding: &Encoding) -> bool {
     [UTF_16LE, UTF_16BE].contains(&encoding)
 }
 
-/// The encoding that the first bytes imply, and the length of the byte order mark.
-fn marked_encoding(bytes: &[u8]) -> (&'static Encoding, usize) {
-    match bytes {
-        [b'<', 0, b'?', 0, ..] => (UTF_16LE, 0),
-        [0, b'<', 0, b'?', ..] => (UTF_16BE, 0),
-        _ => Encoding::for_bom(bytes).unwrap_or((UTF_8, 0)),
-    }
+/// The value of `version` or `encoding` in the text's XML declaration.
+pub(crate) fn declared<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+    let declaration = text.trim_start().strip_prefix("<?xml")?.split('>').next()?;
+    declaration.split_once(name)?.1.split(['"', '\'']).nth(1)
 }
 
-fn xml_encoding(head: &str, marked: &'static Encoding) -> Result<&'static Encoding, String> {
-    let declaration = head.trim_start().strip_prefix("<?xml").and_then(|it| it.split('>').next());
-    let label = declaration.and_then(|it| it.split_once("encoding")?.1.split(['"', '\'']).nth(1));
-    let Some(label) = label else { return Ok(marked) };
+fn named(label: &str) -> Option<&'static Encoding> {
     // Java's names for GBK are not WHATWG labels.
     let is_gbk = ["cp936", "ms936", "windows-936"].contains(&&*label.to_lowercase());
-    match Encoding::for_label_no_replacement(label.as_bytes()).or(is_gbk.then_some(GB18030)) {
-        None => Err("line 1 declares an unsupported encoding; use UTF-8".to_string()),
-        Some(declared) if is_utf_16(declared) != is_utf_16(marked) => {
-            Err(match is_utf_16(marked) {
-                true => format!("the file is UTF-16; save it as {}", declared.name()),
-                false => {
-                    "line 1 declares UTF-16, but the file is not; correct that line".to_string()
-                }
-            })
-        }
-        Some(declared) => Ok(if is_utf_16(marked) { marked } else { declared }),
-    }
+    Encoding::for_label_no_replacement(label.as_bytes()).or(is_gbk.then_some(GBK))
 }
 
-fn strictly(encoding: &'static Encoding, bytes: &[u8]) -> Result<String, String> {
-    let mut decoder = encoding.new_decoder_without_bom_handling();
-    let capacity = decoder.max_utf8_buffer_length_without_replacement(bytes.len());
-    let mut text = String::with_capacity(capacity.expect("the file's size is limited"));
-    match decoder.decode_to_string_without_replacement(bytes, &mut text, true) {
-        (DecoderResult::InputEmpty, _) => Ok(text),
-        (DecoderResult::OutputFull, _) => unreachable!("the buffer fits the worst case"),
-        (DecoderResult::Malformed(length, after), read) => {
-            let (line, at) = (text.split('\n').count(), read - usize::from(length + after));
-            Err(format!("not {}: line {line}, byte {at} of the file", encoding.name()))
-        }
-    }
+/// Whether the file had bytes here that are not UTF-8. Two such names may differ and look the same.
+pub(crate) fn is_undecoded(text: &str) -> bool {
+    text.contains(char::REPLACEMENT_CHARACTER)
 }
 
 /// Java's `String.trim`, which keeps no-break and ideographic spaces.

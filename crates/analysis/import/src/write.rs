@@ -1,13 +1,13 @@
-//! Writes an imported scenario as TOML, with each value's source line in a comment.
+//! Builds the TOML document of an imported scenario, with each value's source line in a comment.
 //!
 //! The format is described in docs/reference/scenarios.md.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 
 use hadr_core::engine::config::{Key, Unit, parse_duration};
 use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_scenario::vocabulary::{Section, Vocabulary};
+use toml_edit::{Array, ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value};
 
 use super::cluster::{Cluster, NAMENODE, ZOOKEEPER, sanitize_name};
 use super::datanodes::DATANODE;
@@ -112,32 +112,26 @@ pub(super) struct ScenarioWriter<'a> {
 }
 
 impl ScenarioWriter<'_> {
-    pub(super) fn toml(
+    pub(super) fn document(
         &self,
         inputs: &Inputs,
         keys: &[ImportedSection],
         (notes, unused): (&[String], &[String]),
-    ) -> String {
-        let mut out = String::new();
-        let paths: Vec<&str> = inputs.flags().map(|(_, path)| path).collect();
-        let _ = writeln!(out, "# Imported from {}.", one_line(&paths.join(", ")));
-        let _ = writeln!(
-            out,
-            "# Add [[fault]] entries, or pass this design to `hadr compare` with disasters."
-        );
-        for note in notes {
-            let _ = writeln!(out, "# NOTE {}", one_line(note));
-        }
+    ) -> DocumentMut {
+        let mut out = Tables::default();
         self.run(&mut out, keys);
         if let Some(count) = self.cluster.stored_applications {
-            let _ = writeln!(out, "\n[sizes]\nyarn-stored-applications = {count} # a full store");
+            let count = commented(i64::try_from(count).unwrap_or(i64::MAX), "a full store");
+            out.table(&["sizes"]).insert("yarn-stored-applications", count);
         }
         self.sites(&mut out);
         self.hosts(&mut out);
-        out.extend(crate::kubernetes::restarts(self.cluster));
+        for role in crate::kubernetes::restarts(self.cluster) {
+            out.table(&["topology", "restart", role])
+                .insert("systemd", commented("10s", "assumed"));
+        }
         if self.cluster.is_postgres {
-            let (database, postgres) = (DATABASE, quoted(POSTGRESQL));
-            let _ = writeln!(out, "\n[topology.replace]\n{database} = {postgres}");
+            out.table(&["topology", "replace"]).insert(DATABASE, POSTGRESQL.into());
         }
         // Group Replication exists only in MySQL, not in MariaDB.
         let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
@@ -153,32 +147,44 @@ impl ScenarioWriter<'_> {
         }
         self.workload(&mut out);
         for name in &self.cluster.manual_actives {
-            let name = quoted(name);
-            let _ = writeln!(out, "\n[[fault]]\nkind = \"admin\"\ntarget = {name}\nat = \"0s\"");
-            let _ =
-                writeln!(out, "command = \"haadmin-transition-to-active\"\narguments = [{name}]");
+            let fault = out.entry(&[], "fault");
+            fault.insert("kind", "admin".into());
+            fault.insert("target", name.into());
+            fault.insert("at", "0s".into());
+            fault.insert("command", "haadmin-transition-to-active".into());
+            fault.insert("arguments", Array::from_iter([name]).into());
         }
+
+        let paths = Vec::from_iter(inputs.flags().map(|(_, path)| path));
+        let heading = [
+            format!("Imported from {}.", paths.join(", ")),
+            "Add [[fault]] entries, or pass this design to `hadr compare` with disasters.".into(),
+        ];
+        let notes = notes.iter().map(|note| format!("NOTE {note}"));
+        let mut document = out.document;
+        document.decor_mut().set_prefix(comment_lines(heading.into_iter().chain(notes)));
         if !unused.is_empty() {
-            let _ = writeln!(out, "\n# Keys that the simulation does not use ({}):", unused.len());
+            let heading = format!("Keys that the simulation does not use ({}):", unused.len());
+            let rows = unused.iter().map(|row| format!("  {row}"));
+            document
+                .set_trailing(format!("\n{}", comment_lines([heading].into_iter().chain(rows))));
         }
-        for row in unused {
-            let _ = writeln!(out, "#   {}", one_line(row));
-        }
-        out
+        document
     }
 
-    fn run(&self, out: &mut String, keys: &[ImportedSection]) {
-        let threshold =
-            "outage_threshold = \"1500ms\" # clients retry a dead node for 1 s at times";
-        let threshold = self.has_family("elasticsearch").then(|| threshold.to_string());
-        let lines = Vec::from_iter(self.warm_up(keys).into_iter().chain(threshold));
-        if !lines.is_empty() {
-            let _ = writeln!(out, "\n[run]\n{}", lines.join("\n"));
+    fn run(&self, out: &mut Tables, keys: &[ImportedSection]) {
+        if let Some(seconds) = self.warm_up_seconds(keys) {
+            let warm_up = commented(format!("{seconds}s"), "includes safe mode");
+            out.table(&["run"]).insert("warm_up", warm_up);
+        }
+        if self.has_family("elasticsearch") {
+            let threshold = commented("1500ms", "clients retry a dead node for 1 s at times");
+            out.table(&["run"]).insert("outage_threshold", threshold);
         }
     }
 
     /// With DataNodes, the NameNodes start in safe mode, which outlasts the default warm-up.
-    fn warm_up(&self, keys: &[ImportedSection]) -> Option<String> {
+    fn warm_up_seconds(&self, keys: &[ImportedSection]) -> Option<u64> {
         if self.cluster.count(DATANODE) == 0 {
             return None;
         }
@@ -187,61 +193,59 @@ impl ScenarioWriter<'_> {
         let seconds = 30 + extension.map_or(0, |it| it.as_millis() / 1_000).clamp(30, 3_600);
         // HBase, and YARN with a state store in HDFS, start after safe mode.
         let waits = self.cluster.stored_applications.is_some() || self.has_family("hbase");
-        let seconds = seconds + if waits { 30 } else { 0 };
-        Some(format!("warm_up = \"{seconds}s\" # includes safe mode"))
+        Some(seconds + if waits { 30 } else { 0 })
     }
 
-    fn sites(&self, out: &mut String) {
+    fn sites(&self, out: &mut Tables) {
         let mut sites: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let hosts = self.cluster.facts.hosts().iter();
         for (site, rack) in hosts.filter_map(|(host, _)| self.table.place(host)) {
             sites.entry(sanitize_name(site)).or_default().insert(rack_name(site, rack));
         }
-        for (site, racks) in sites {
-            let racks: Vec<String> = racks.iter().map(|rack| quoted(rack)).collect();
-            let (site, racks) = (quoted(&site), racks.join(", "));
-            let _ = writeln!(out, "\n[[topology.site]]\nname = {site}\nracks = [{racks}]");
+        for (name, racks) in sites {
+            let site = out.entry(&["topology"], "site");
+            site.insert("name", name.into());
+            site.insert("racks", Array::from_iter(racks).into());
         }
     }
 
-    fn hosts(&self, out: &mut String) {
-        for (host, runs) in self.cluster.facts.hosts() {
-            let _ = writeln!(out, "\n[[topology.host]]\nname = {}", quoted(host));
-            if let Some((site, rack)) = self.table.place(host) {
-                let _ = writeln!(out, "rack = {}", quoted(&rack_name(site, rack)));
+    fn hosts(&self, out: &mut Tables) {
+        for (name, servers) in self.cluster.facts.hosts() {
+            let host = out.entry(&["topology"], "host");
+            host.insert("name", name.into());
+            if let Some((site, rack)) = self.table.place(name) {
+                host.insert("rack", rack_name(site, rack).into());
             }
-            let runs: Vec<String> = runs.iter().map(entry).collect();
-            let _ = writeln!(out, "runs = [\n    {},\n]", runs.join(",\n    "));
+            host.insert("runs", processes(servers).into());
         }
         for (node, hosts) in self.cluster.facts.nodes().iter().filter(|(_, all)| 1 < all.len()) {
-            let hosts = Vec::from_iter(hosts.iter().map(|host| quoted(&format!("host:{host}"))));
-            let (node, hosts) = (quoted(node), hosts.join(", "));
-            let _ = writeln!(out, "\n[[topology.domain]]\nname = {node}\nholds = [{hosts}]");
+            let domain = out.entry(&["topology"], "domain");
+            domain.insert("name", node.into());
+            let hosts = hosts.iter().map(|host| format!("host:{host}"));
+            domain.insert("holds", Array::from_iter(hosts).into());
         }
     }
 
-    fn section(&self, out: &mut String, keys: &ImportedSection, profile: Option<&str>) {
+    fn section(&self, out: &mut Tables, keys: &ImportedSection, profile: Option<&str>) {
         // Clients read these keys, even if no server does.
         let is_embedded = ["hive", "kafka-client"].contains(&keys.family) && !keys.found.is_empty();
         if !self.has_family(keys.family) && !is_embedded {
             return;
         }
-        let _ = writeln!(out, "\n[config.{}]", keys.section);
-        if let Some(profile) = profile.map(|profile| profile) {
-            let _ = writeln!(out, "profile = {} # provides the defaults", quoted(profile));
+        let section = out.table(&["config", keys.section]);
+        if let Some(profile) = profile {
+            section.insert("profile", commented(profile, "provides the defaults"));
         }
-        self.values(out, &keys.found);
+        self.values(section, &keys.found);
         for (role, values) in &keys.overrides {
-            let _ = writeln!(out, "\n[override.{role}]");
-            self.values(out, values);
+            self.values(out.table(&["override", role]), values);
         }
     }
 
-    fn values(&self, out: &mut String, values: &Values) {
+    fn values(&self, table: &mut Table, values: &Values) {
         for (name, (value, place)) in values {
-            let name = name;
-            let at = place.map_or_else(|| "assumed".to_string(), |at| one_line(&(self.at)(at)));
-            let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
+            let at = place.map_or_else(|| "assumed".to_string(), self.at);
+            table.insert_formatted(&quoted_key(name), commented(typed(value), &at));
         }
     }
 
@@ -255,7 +259,7 @@ impl ScenarioWriter<'_> {
         runs.any(|run| role(run).is_some_and(|role| role.family == family))
     }
 
-    fn workload(&self, out: &mut String) {
+    fn workload(&self, out: &mut Tables) {
         let groups = &self.cluster.groups;
         let has = |role| self.cluster.count(role) != 0;
         let mut needed: Vec<(&str, Option<&String>)> =
@@ -289,21 +293,23 @@ impl ScenarioWriter<'_> {
             let services = self.vocabulary.services.iter().filter(|service| service.needs == needs);
             let services = services.filter(|service| is_suitable(service.name));
             for service in services {
-                let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
+                let workload = out.entry(&[], "workload");
+                workload.insert("service", service.name.into());
                 // A file, an application or a pod costs far more events than a metadata operation.
                 let is_costly = [DATANODE, RESOURCE_MANAGER, NODE_MANAGER].contains(&needs)
                     || needs.starts_with("kube-")
                     || service.name == "hbase-admin";
-                let load = if is_costly { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                let load = if is_costly { ("pace", "1s") } else { ("rate", "20/s") };
                 // Topics are created one at a time, so a high rate would leave a long backlog.
                 let load = if ["kafka-admin", "es-admin"].contains(&service.name) {
-                    "rate = \"4/s\""
+                    ("rate", "4/s")
                 } else {
                     load
                 };
-                let _ = writeln!(out, "clients = 4\n{load}");
+                workload.insert("clients", 4.into());
+                workload.insert(load.0, load.1.into());
                 if let Some(group) = group {
-                    let _ = writeln!(out, "group = {}", quoted(group));
+                    workload.insert("group", group.into());
                 }
             }
         }
@@ -315,22 +321,83 @@ fn rack_name(site: &str, rack: &str) -> String {
     sanitize_name(&format!("{site}-{rack}"))
 }
 
-fn entry(run: &Server) -> String {
-    let mut entry = format!("{{ role = {}", quoted(run.role));
-    for (field, value) in [("name", &run.name), ("group", &run.group)] {
-        if let Some(value) = value {
-            let _ = write!(entry, ", {field} = {}", quoted(value));
-        }
+/// A document whose tables are printed in the order in which they were added.
+#[derive(Default)]
+struct Tables {
+    document: DocumentMut,
+    count: isize,
+}
+
+impl Tables {
+    fn next(&mut self) -> Table {
+        self.count += 1;
+        let mut table = Table::new();
+        table.set_position(Some(self.count));
+        table.decor_mut().set_prefix("\n");
+        table
     }
-    entry.push_str(" }");
-    entry
+
+    /// The table at `path`, which gets no header of its own.
+    fn parent(&mut self, path: &[&str]) -> &mut Table {
+        path.iter().fold(self.document.as_table_mut(), |parent, name| {
+            let mut table = Table::new();
+            table.set_implicit(true);
+            parent.entry(name).or_insert(table.into()).as_table_mut().expect("it is a table")
+        })
+    }
+
+    /// The table `[path]`, which is added if it is new.
+    fn table(&mut self, path: &[&str]) -> &mut Table {
+        let (name, parents) = path.split_last().expect("a table has a name");
+        let table = self.next();
+        let item = self.parent(parents).entry(name).or_insert(table.into());
+        item.as_table_mut().expect("it is a table")
+    }
+
+    /// Adds a table `[[parents.name]]`.
+    fn entry(&mut self, parents: &[&str], name: &str) -> &mut Table {
+        let table = self.next();
+        let item = self.parent(parents).entry(name).or_insert(ArrayOfTables::new().into());
+        let tables = item.as_array_of_tables_mut().expect("it is a list of tables");
+        let index = tables.len();
+        tables.push(table);
+        tables.get_mut(index).expect("it was just added")
+    }
 }
 
-fn quoted(text: &str) -> String {
-    toml::Value::String(text.to_string()).to_string()
+/// A list with one process on each line.
+fn processes(servers: &[Server]) -> Array {
+    let mut list = Array::new();
+    for server in servers {
+        let fields = [
+            ("role", Some(server.role)),
+            ("name", server.name.as_deref()),
+            ("group", server.group.as_deref()),
+        ];
+        let fields = fields.into_iter().filter_map(|(field, value)| Some((field, value?)));
+        list.push_formatted(Value::from(InlineTable::from_iter(fields)).decorated("\n    ", ""));
+    }
+    list.set_trailing_comma(true);
+    list.set_trailing("\n");
+    list
 }
 
-fn bare_or_quoted(text: &str) -> String {
-    let is_count = text.parse::<i64>().is_ok_and(|number| number.to_string() == text);
-    if is_count || text == "true" || text == "false" { text.to_string() } else { quoted(text) }
+fn commented(value: impl Into<Value>, comment: &str) -> Item {
+    Item::Value(value.into().decorated(" ", format!(" # {}", one_line(comment))))
+}
+
+fn comment_lines(lines: impl Iterator<Item = String>) -> String {
+    lines.map(|line| format!("# {}\n", one_line(&line))).collect()
+}
+
+/// Most names need quotes because of their dots, so all get them. Only parsing sets a key's style.
+fn quoted_key(name: &str) -> toml_edit::Key {
+    Value::from(name).to_string().parse().unwrap_or_else(|_| name.into())
+}
+
+/// A number or a boolean if it is printed as the same text, and otherwise a string.
+fn typed(text: &str) -> Value {
+    let number = text.parse::<i64>().ok().filter(|number| number.to_string() == text);
+    let flag = text.parse::<bool>().ok();
+    number.map(Value::from).or(flag.map(Value::from)).unwrap_or_else(|| text.into())
 }

@@ -1,8 +1,6 @@
 //! Parses and validates `zoo.cfg`.
 //!
-//! Follows ZooKeeper 3.8.4 `QuorumPeerConfig.parseProperties` and `java.util.Properties.load`.
-
-use std::collections::BTreeMap;
+//! Follows ZooKeeper 3.8.4 `QuorumPeerConfig.parseProperties`.
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
@@ -10,7 +8,7 @@ use super::addresses::{is_port, is_template};
 use super::host_and_port;
 use super::options::Line;
 use super::signatures::is_zookeeper_server;
-use super::text::{is_invisible, java_trim, without_plus};
+use super::text::is_invisible;
 
 pub(super) const DYNAMIC_FILE: &str = "dynamicConfigFile";
 
@@ -25,56 +23,12 @@ pub(super) struct Server {
     pub(super) place: SourcePos,
 }
 
-/// Parses Java properties: `key=value`, `key: value` or `key value`. `#` and `!` start comments, a
-/// trailing backslash continues the line, and the last duplicate wins.
-pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
-    split_duplicates(read_with_duplicates(source, text)).0
-}
-
-/// Returns the effective lines, and those that a different value overrides.
-pub(super) fn split_duplicates(lines: Vec<Line>) -> (Vec<Line>, Vec<Line>) {
-    let last = BTreeMap::from_iter(lines.iter().map(|line| (line.key.clone(), line.clone())));
-    let overridden = lines.into_iter().filter(|line| last[&line.key].value != line.value).collect();
-    let mut effective = Vec::from_iter(last.into_values());
-    effective.sort_by_key(|line| line.place);
-    (effective, overridden)
-}
-
 /// Whether a file without a server list runs one server. Otherwise the list is elsewhere: in the
 /// dynamic file or, for a fragment, in Hadoop's connect string.
 pub(super) fn is_standalone(lines: &[Line], has_hadoop: bool) -> bool {
     let is_complete = |line: &Line| line.key == "dataDir" || is_zookeeper_server(&line.key);
     lines.iter().all(|line| line.key != DYNAMIC_FILE)
         && lines.iter().any(|line| !has_hadoop || is_complete(line))
-}
-
-pub(super) fn read_with_duplicates(source: usize, text: &str) -> Vec<Line> {
-    let mut found = Vec::new();
-    let mut offset = 0;
-    let mut rest = text.split_inclusive('\n');
-    while let Some(line) = rest.next() {
-        let indent = line.len() - line.trim_start().len();
-        let place = SourcePos { source, offset: offset + indent };
-        offset += line.len();
-        let mut logical = java_trim(line).to_string();
-        if logical.trim().is_empty() || logical.trim_start().starts_with(['#', '!']) {
-            continue;
-        }
-        while logical.ends_with('\\') && !logical.ends_with("\\\\") {
-            logical.pop();
-            let Some(line) = rest.next() else { break };
-            offset += line.len();
-            logical.push_str(line.trim());
-        }
-        let end = logical.find(|c: char| "=:".contains(c) || c.is_ascii_whitespace());
-        let (key, value) = logical.split_at(end.unwrap_or(logical.len()));
-        let value = java_trim(value);
-        let value = without_plus(java_trim(value.strip_prefix(['=', ':']).unwrap_or(value)));
-        // Undo the escapes that `Properties.store` writes.
-        let (key, value) = (key.to_string(), value.replace("\\:", ":").replace("\\=", "="));
-        found.push(Line::new(key, value, place));
-    }
-    found
 }
 
 /// Validates the file and returns its servers. A file without `dataDir` is treated as a fragment
@@ -289,15 +243,6 @@ fn parse_server(line: &Line, id: String) -> Result<Server, SpannedError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn parses_java_properties() {
-        let text = "# c\n tickTime = 2000\ndataDir:/tmp/\\\n  zk\ninitLimit 10\ntickTime=3000\n";
-        let lines = read_lines(0, text);
-        let pairs: Vec<(&str, &str)> =
-            lines.iter().map(|line| (line.key.as_str(), line.value.as_str())).collect();
-        assert_eq!(pairs, [("dataDir", "/tmp/zk"), ("initLimit", "10"), ("tickTime", "3000")]);
-    }
 
     #[test]
     fn parses_server_line_variants() {

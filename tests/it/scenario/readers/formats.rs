@@ -66,9 +66,66 @@ fn honours_encodings() {
     ] {
         assert_contains(file("a", bytes).unwrap().toml(), directory);
     }
-    assert_refused(file("a", encoded("UTF-8", b"\xd6\xd0")), "not UTF-8: line 2");
+    assert_refused(file("a", encoded("UTF-8", b"\xd6\xd0")), "a:2:1: this line is not UTF-8");
     let zoo = file("a", [b"# \xd6\xd0\n", SERVERS.as_bytes()].concat()).unwrap();
     assert_eq!(zoo.report.design, "3 ZooKeeper servers");
+}
+
+#[test]
+fn yaml_is_utf_8_or_marked_utf_16() {
+    let text = "# é\ncluster.name: a\ndiscovery.seed_hosts: [e1, e2, e3]\n";
+    let clean = file("elasticsearch.yml", text).unwrap();
+    let saved = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    let utf_16 = Vec::from_iter(saved.encode_utf16().flat_map(u16::to_le_bytes));
+    for bytes in [saved.into_bytes(), utf_16] {
+        assert_eq!(file("elasticsearch.yml", bytes).unwrap().toml(), clean.toml());
+    }
+    let latin_1 = [text.as_bytes(), b"# \xe9\n"].concat();
+    assert_refused(file("elasticsearch.yml", latin_1), "yml:4:1: this line is not UTF-8");
+}
+
+#[test]
+fn decodes_the_escapes_of_java_properties() {
+    let zoo = |line: &str| file("zoo.cfg", format!("{line}\n{ZOO}{SERVERS}"));
+    let escaped = zoo("# in C:\\users\ntick\\u0054ime=25\\u00300").unwrap();
+    assert_contains(escaped.toml(), "\"tickTime\" = 2500 # zoo.cfg:2");
+    assert_refused(zoo("\ndataLogDir=C:\\users"), "zoo.cfg:2:1: cannot decode a \\u escape");
+}
+
+#[test]
+fn racks_in_another_encoding_are_not_merged() {
+    let files = [("hdfs-site.xml", site(&[]).into_bytes()), ("racks", b"m1 /\xbc\xd7\n".to_vec())];
+    let files = Files(files.map(|(name, bytes)| (name.to_string(), bytes)).into());
+    assert_refused(run(&["."], &Inputs::default(), &files), "racks:1:1: this line is not UTF-8");
+    let server = b"broker.id=1\nzookeeper.connect=z1:2181\nbroker.rack=\xbc\xd7\n";
+    assert_contains(file("server.properties", server).unwrap().toml(), ":3: ignoring broker.rack");
+}
+
+#[test]
+fn a_repeated_yaml_key_is_cited_where_it_is_repeated() {
+    let text = "cluster.name: a\nnode.name: b\ncluster.name: c\n";
+    assert_refused(file("elasticsearch.yml", text), "yml:3:15: cluster.name is set twice");
+}
+
+#[test]
+fn the_document_is_the_scenario_of_the_text() {
+    struct Generated<'a>(&'a hadr_import::Imported);
+    impl hadr_scenario::syntax::source::FileReader for Generated<'_> {
+        fn read(&self, _: &str) -> Result<Vec<u8>, String> {
+            Err("there is no text".to_string())
+        }
+        fn generated(&self, _: &str) -> Option<&hadr_import::DocumentMut> {
+            Some(&self.0.document)
+        }
+    }
+    let checked = beside_site(&[("workers", "w1\nw2\nw3\n")]).unwrap();
+    let load = |reader: &dyn hadr_scenario::syntax::source::FileReader| {
+        let loaded = hadr_scenario::load("a.toml", &[], reader, &VOCABULARY).unwrap();
+        let hadr_scenario::Document::Scenario(scenario) = loaded.document else { panic!() };
+        scenario
+    };
+    let from_text = load(&Files::of(&[("a.toml", checked.toml())]));
+    assert_eq!(load(&Generated(&checked.import.imported)), from_text);
 }
 
 #[test]

@@ -2,14 +2,15 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
+use std::path::MAIN_SEPARATOR;
 use std::rc::Rc;
 
-use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError};
 use hadr_scenario::syntax::source::{FileReader, resolve_path};
 
 use super::document::Node;
 use super::origins::{Excerpt, Place};
-use crate::text;
+use crate::{ARCHIVE_SEPARATOR, text};
 
 /// Replicas, shared files and nested variables all multiply a small input.
 const EXPANDED_BYTES_MAX: usize = 16 << 20;
@@ -41,6 +42,12 @@ impl Text {
         let start = node.block_start().unwrap_or(&node.place).clone();
         let excerpt = Excerpt { start, keeps_lines: node.block_start().is_some() };
         Text::new(text.replace("\r\n", "\n"), excerpt, None)
+    }
+
+    /// Moves a parser's error in this text to the user's file.
+    pub(super) fn diagnostic(&self, error: SpannedError) -> Diagnostic {
+        let hint = error.hint.as_deref().unwrap_or("correct this file");
+        self.place(error.place.offset).error(&*error.claim, hint)
     }
 
     /// The start of the line that contains a byte offset.
@@ -95,15 +102,13 @@ impl<'a> Loader<'a> {
 
 /// Removes `.` and `..` where possible. A path never leaves its archive.
 pub(super) fn normalise(path: &str) -> String {
-    let mut steps: Vec<&str> = Vec::new();
-    for (index, step) in path.split('/').enumerate() {
-        match (step, steps.last()) {
-            (".", _) => {}
-            ("", _) if 0 < index => {}
-            ("..", Some(last)) if last.ends_with('!') => {}
-            ("..", Some(last)) if !["", ".."].contains(last) => drop(steps.pop()),
-            _ => steps.push(step),
+    let clean = |part: &str| path_clean::clean(part).to_string_lossy().replace(MAIN_SEPARATOR, "/");
+    match path.rsplit_once(ARCHIVE_SEPARATOR) {
+        Some((archive, entry)) => {
+            // Below a root, `..` cannot climb any further.
+            let entry = clean(&format!("/{entry}"));
+            format!("{}!{}", clean(archive), entry.trim_end_matches('/'))
         }
+        None => clean(path),
     }
-    steps.join("/")
 }

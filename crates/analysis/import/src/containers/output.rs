@@ -17,7 +17,7 @@ use crate::display::{file_name, name_list};
 use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG};
 use crate::inputs::FileFlag;
 use crate::secrets::{key_without_value, mentions_secret};
-use crate::{ARCHIVE_SEPARATOR, text, xml, zoo_cfg};
+use crate::{ARCHIVE_SEPARATOR, text, xml};
 
 /// The width of a list of names in a note.
 pub(super) const LIST_WIDTH: usize = 1_000;
@@ -54,7 +54,9 @@ pub(super) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
 fn settings_in(text: &str) -> Vec<(String, String)> {
     match xml::parse(0, text).ok().filter(|_| text::is_xml(text)) {
         Some(steps) => xml::properties(steps).into_iter().map(|it| (it.name, it.value)).collect(),
-        None => zoo_cfg::read_lines(0, text).into_iter().map(|it| (it.key, it.value)).collect(),
+        None => {
+            crate::properties::effective(0, text).into_iter().map(|it| (it.key, it.value)).collect()
+        }
     }
 }
 

@@ -1,13 +1,12 @@
 //! The settings of one generated file, and its text.
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
-use quick_xml::escape::escape;
 
 use super::loader::{Loader, Text};
 use super::origins::Place;
 use super::service::{POD_INDEX, POD_NAME, Value};
 use crate::display::one_line;
-use crate::zoo_cfg;
+use crate::xml::escape;
 
 /// The limit on the variables of a container, and on the settings in a file that it mounts.
 pub(super) const SETTINGS_MAX: usize = 2_000;
@@ -33,11 +32,13 @@ pub(super) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic>
 impl Settings {
     /// Reads Java properties. Repeated keys are kept, so that they are reported.
     pub(super) fn of_properties(file: &Text) -> Result<Settings, Diagnostic> {
-        let lines = zoo_cfg::read_with_duplicates(0, &file.text);
+        let lines =
+            crate::properties::read(0, &file.text).map_err(|error| file.diagnostic(error))?;
         check_count(lines.len(), &file.excerpt.start)?;
         let setting = |line: crate::options::Line| {
             let is_unresolved = line.value.contains("${");
-            let value = Value::new(line.value, &file.place(line.place.offset));
+            // The generated file is parsed again.
+            let value = Value::new(line.value.replace('\\', r"\\"), &file.place(line.place.offset));
             (line.key, Value { is_unresolved, ..value })
         };
         Ok(Settings(lines.into_iter().map(setting).collect()))
@@ -104,7 +105,8 @@ impl Settings {
                 Format::Yaml => format!("{}: {}\n", quoted(&key), quoted(value.trim())),
                 Format::List => format!("{key}\n"),
                 Format::Xml => {
-                    let (key, value) = (escape(key), escape(value));
+                    let key = escape(&key);
+                    let value = escape(&value);
                     format!("<property><name>{key}</name><value>{value}</value></property>\n")
                 }
             };

@@ -56,15 +56,9 @@ pub(super) fn unpack(path: &str, bytes: &[u8]) -> io::Result<Entries> {
 
 /// Resolves `.` and `..`. The result never leaves the archive.
 pub(super) fn normalise(path: &str) -> String {
-    let mut steps = Vec::new();
-    for step in path.split(['/', '\\']) {
-        match step {
-            "" | "." => {}
-            ".." => drop(steps.pop()),
-            name => steps.push(name),
-        }
-    }
-    one_line(&steps.join("/"))
+    // Below a root, `..` cannot climb any further.
+    let rooted = path_clean::clean(format!("/{}", path.replace('\\', "/")));
+    one_line(rooted.to_string_lossy().replace('\\', "/").trim_start_matches('/'))
 }
 
 #[derive(Default)]

@@ -24,7 +24,7 @@ use crate::kubernetes_secrets::{self, defines_secret};
 use crate::xml::{self, Property};
 use crate::{
     conf_page, elasticsearch, exports, haproxy, host_files, impala_defaults, inventory, json,
-    signatures, stack, text, zoo_cfg,
+    signatures, stack, text,
 };
 
 pub(super) const STANDARD_NAMES: [(&str, FileFlag); 22] = [
@@ -295,8 +295,9 @@ pub(super) fn cluster_identity(flag: FileFlag, text: &str) -> BTreeSet<String> {
         CORE_SITE => "fs.default",
         HIVE_SITE => "hive.metastore.uris",
         ZOO_CFG => {
-            let servers =
-                zoo_cfg::read_lines(0, text).into_iter().filter(|it| it.key.starts_with("server."));
+            let servers = crate::properties::effective(0, text)
+                .into_iter()
+                .filter(|it| it.key.starts_with("server."));
             return servers
                 .map(|line| line.value)
                 .filter(|it| !it.starts_with("0.0.0.0"))

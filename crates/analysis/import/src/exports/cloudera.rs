@@ -16,7 +16,7 @@ use crate::json::{items, text};
 use crate::options::{Line, read_flags};
 use crate::stack::{CATALOGD, IMPALAD, STATESTORED};
 use crate::unassessed::name_of_type;
-use crate::{xml, zoo_cfg};
+use crate::xml;
 
 /// Most parameters are a modelled key with `_` for its punctuation. These are the other ones that
 /// the models or the check rules need.
@@ -384,7 +384,9 @@ fn safety_valve(
     let is_other = ["policy", "mapreduce", "scheduler"].iter().any(|word| name.contains(word));
     let is_site = name.ends_with("_config") && !is_other || name == "core_site";
     Ok(match family {
-        "zookeeper" if is_site => Some(zoo_cfg::read_lines(place.source, value)),
+        "zookeeper" if is_site => Some(
+            crate::properties::split_duplicates(crate::properties::read(place.source, value)?).0,
+        ),
         "impala" if name.ends_with("_cmd_args") => Some(read_flags(place.source, value)?),
         "hadoop" | "hive" | "hbase" if is_site && value.contains("<property") => {
             let steps =

@@ -13,7 +13,6 @@ use crate::json::text;
 use crate::kafka::{BROKERS_MAX, ExportedBroker};
 use crate::secrets::REDACTED;
 use crate::yarn::ZOOKEEPER_STORE;
-use crate::zoo_cfg::read_lines;
 
 /// The Kafka parameters that only the importer or the check rules read.
 const KAFKA_KEYS: [&str; 6] = [
@@ -163,7 +162,7 @@ impl Generator<'_> {
         if let Some(valve) = broker.get(VALVE) {
             // The lines of a PEM block without continuations would be listed as keys.
             let text = valve.value.split("-----BEGIN").next().unwrap_or_default();
-            for line in read_lines(valve.place.source, text) {
+            for line in crate::properties::effective(valve.place.source, text) {
                 file.set(&line.key, &line.value, valve.place);
             }
         }

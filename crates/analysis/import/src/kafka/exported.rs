@@ -7,7 +7,6 @@ use super::server::{Server, TOPOLOGY_KEYS, ZOOKEEPER};
 use super::{BROKER, SERVER, add_cluster, replication_factor};
 use crate::importer::Draft;
 use crate::options::Line;
-use crate::zoo_cfg;
 
 /// More would not change a failover.
 pub(crate) const BROKERS_MAX: usize = 100;
@@ -44,7 +43,10 @@ pub(crate) fn add(draft: &mut Draft<'_>, brokers: &[ExportedBroker]) -> Result<(
         return Ok(());
     }
     let pasted = draft.inputs.broker_fragment.as_ref().map_or_else(Vec::new, |text| {
-        zoo_cfg::read_lines(draft.sources.add_unquoted("(pasted)/server.properties", text), text)
+        crate::properties::effective(
+            draft.sources.add_unquoted("(pasted)/server.properties", text),
+            text,
+        )
     });
     match brokers.iter().map(|broker| server(draft, broker, &pasted)).collect::<Result<Vec<_>, _>>()
     {

@@ -10,7 +10,7 @@ use crate::host_files::is_loopback;
 use crate::importer::{Draft, SourceFile};
 use crate::options::Line;
 use crate::signatures::{first_words, is_zookeeper_server};
-use crate::text::is_invisible;
+use crate::text::{is_invisible, is_undecoded};
 use crate::{host_and_port, templates, zoo_cfg};
 
 fn has_key(text: &str, keys: &[&str]) -> bool {
@@ -62,7 +62,7 @@ pub(crate) fn is_zookeeper_sample(path: &str, text: &str) -> bool {
 
 /// Whether a server's file names a ZooKeeper ensemble or KRaft controllers on other hosts.
 pub(crate) fn names_quorum(text: &str) -> bool {
-    zoo_cfg::read_lines(0, text).iter().any(|line| {
+    crate::properties::effective(0, text).iter().any(|line| {
         let hosts = line.value.split(',').filter_map(|item| item.rsplit('@').next());
         let remote = hosts.filter(|it| !it.is_empty() && !is_loopback(host_and_port(it).0)).count();
         match line.key.as_str() {
@@ -100,13 +100,21 @@ impl Properties {
         file: &SourceFile,
     ) -> Result<Properties, SpannedError> {
         templates::reject_lines(file.source, &file.text)?;
-        let lines = zoo_cfg::read_with_duplicates(file.source, &file.text);
+        let lines = crate::properties::read(file.source, &file.text)?;
         // The rest of the block would be read as keys, and listed as unused.
         let is_cut = |line: &&Line| line.value.rfind("-----END") < line.value.rfind("-----BEGIN");
         if let Some(line) = lines.iter().find(is_cut) {
             return Err(invalid(line, "a PEM block with a backslash after each line but the last"));
         }
-        let (lines, overridden) = zoo_cfg::split_duplicates(lines);
+        let (mut lines, overridden) = crate::properties::split_duplicates(lines);
+        let is_unreadable =
+            |line: &mut Line| line.key == "broker.rack" && is_undecoded(&line.value);
+        for line in lines.extract_if(.., is_unreadable) {
+            draft.note(
+                line.place,
+                "ignoring broker.rack, which is not UTF-8; save the file as UTF-8",
+            );
+        }
         draft.overridden.extend(overridden.into_iter().map(|line| (family, line)));
         Properties::checked(draft, family, SourcePos { source: file.source, offset: 0 }, lines)
     }

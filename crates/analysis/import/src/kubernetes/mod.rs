@@ -63,9 +63,8 @@ pub(crate) fn recognise(path: &str, text: &str) -> Option<FileFlag> {
 
 /// The entries of `[topology.restart]`. These components exit when they lose their lease, and the
 /// kubelet or systemd starts them again.
-pub(crate) fn restarts(cluster: &Cluster) -> impl Iterator<Item = String> {
-    let roles = [CONTROLLER_MANAGER, SCHEDULER].into_iter().filter(|role| cluster.count(role) != 0);
-    roles.map(|role| format!("\n[topology.restart.{role}]\nsystemd = \"10s\" # assumed\n"))
+pub(crate) fn restarts(cluster: &Cluster) -> impl Iterator<Item = &'static str> {
+    [CONTROLLER_MANAGER, SCHEDULER].into_iter().filter(|role| cluster.count(role) != 0)
 }
 
 fn read(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {

@@ -78,10 +78,7 @@ fn substitute(value: &mut Value, service: &Service, output: &Output<'_>) -> Resu
 }
 
 fn read_file(file: &Text) -> Result<Settings, Diagnostic> {
-    let lines = yaml::read_joining_lists(0, &file.text).map_err(|error| {
-        let hint = error.hint.unwrap_or_else(|| "correct the node's file".to_string());
-        file.place(error.place.offset).error(error.claim, &hint)
-    })?;
+    let lines = yaml::read_joining_lists(0, &file.text).map_err(|error| file.diagnostic(error))?;
     check_count(lines.len(), &file.excerpt.start)?;
     let setting =
         |it: crate::options::Line| (it.key, Value::new(it.value, &file.place(it.place.offset)));
