@@ -4,108 +4,60 @@
 //! ZooKeeper's `QuorumPeerConfig`.
 //!
 //! Another crate adds file formats by defining an [`Importer`], which is passed to [`import_with`].
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `formats` | Parses the syntax of XML, YAML, JSON, properties and option files |
+//! | `discover` | Finds and selects the files among folders and archives |
+//! | `containers`, `exports` | Derive the daemons' files from containers and cluster managers |
+//! | `systems` | Reads each system's files |
+//! | `inventory` | Turns what the files state about servers into those that are simulated |
+//! | `importer` | Holds the draft that the systems share, and converts it to a scenario |
 
-mod addresses;
-mod builtin;
-mod cluster;
-mod conf_page;
-mod consistency;
 mod containers;
-mod convert;
-mod copies;
-mod coverage;
-mod datanodes;
-mod directors;
 mod discover;
-mod display;
-mod elasticsearch;
-mod ensembles;
-mod environment;
 mod exports;
-mod files;
 mod fingerprint;
-mod flags;
-mod gather;
-mod haproxy;
-mod hbase;
-mod hive;
-mod hiveserver2;
-mod host_files;
-mod hosts;
-mod ignored;
-mod impala_defaults;
+mod formats;
 mod importer;
-mod inputs;
 mod inventory;
-mod json;
-mod kafka;
-mod keepalived;
-mod keepalived_syntax;
-mod keepalived_tracking;
-mod krb5;
-mod krb5_syntax;
-mod kubernetes;
-mod kubernetes_secrets;
-mod mysql_servers;
-mod options;
-mod pasting;
-mod patroni;
-mod properties;
-mod raw_settings;
-mod resources;
-mod routers;
-mod scripts;
-mod secrets;
-mod security;
-mod shared_ensemble;
-mod signatures;
-mod site_file;
-mod stack;
-mod templates;
-mod text;
-mod unassessed;
-mod write;
-mod xml;
-mod yaml;
-mod yarn;
-mod zoo_cfg;
+mod systems;
 
-pub use builtin::IMPORTER;
 pub use containers::{NEXT_FILE, Operation, Spelling, spell};
-pub use convert::Imported;
-pub use copies::{CheckedCopy, copies, prefer_copy};
-pub use coverage::{
-    ASSUMED_SERVER, AssumedServers, Coverage, EPHEMERAL_STORAGE, MINIMUM_COUNT, Manager, NO_SEEDS,
-    OPENSEARCH, SET_BY_SCRIPT, STAND_IN, UnassessedService, ZEN_DISCOVERY,
-};
-pub use discover::BROKEN_LINK;
+pub use discover::copies::{CheckedCopy, copies, prefer_copy};
+use discover::scripts;
 pub use discover::{
-    ARCHIVE_SEPARATOR, ENTRIES_MAX, FolderReader, PathImport, SkippedFile, import_paths,
-    is_scenario,
+    ARCHIVE_SEPARATOR, BROKEN_LINK, ENTRIES_MAX, FolderReader, PathImport, SkippedFile,
+    import_paths, is_scenario,
 };
-pub use display::name_list;
-pub use elasticsearch::ELASTICSEARCH_IMPORTER;
-pub use files::Files;
 pub use fingerprint::fingerprint;
-pub use flags::HOSTS;
-pub use flags::INVENTORY;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
-pub use hive::read_timeout;
-pub use importer::{Draft, Importer, SourceFile};
-pub use inputs::{FileFlag, Inputs};
+pub use importer::Importer;
+pub use importer::convert::Imported;
+pub use importer::display::name_list;
+pub use importer::draft::{Draft, SourceFile};
+pub use importer::inputs::{FileFlag, HOSTS, INVENTORY, Inputs};
+pub use importer::pasting::{Paste, import_pasted};
+pub use importer::raw_settings::MISSING_ROOT;
+pub use importer::secrets::{REDACTED, printable_value};
+use importer::{Systems, convert};
+pub use inventory::coverage::{
+    ASSUMED_SERVER, AssumedServers, Coverage, EPHEMERAL_STORAGE, MINIMUM_COUNT, Manager,
+    SET_BY_SCRIPT, STAND_IN, UnassessedService,
+};
+use inventory::unassessed;
 pub use inventory::{
     Basis, Contradiction, Fact, Fate, Guess, Inventory, Location, SimulatedServer, StandIn,
 };
-pub use kafka::KAFKA_IMPORTER;
-pub use krb5::KRB5_IMPORTER;
-pub use kubernetes::KUBERNETES_IMPORTER;
-pub use kubernetes::LIVENESS_TIMEOUT;
-pub use pasting::{Paste, import_pasted};
-pub use raw_settings::MISSING_ROOT;
-pub use secrets::REDACTED;
-pub use secrets::printable_value;
+pub use systems::IMPORTER;
+pub use systems::elasticsearch::{ELASTICSEARCH_IMPORTER, NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
+pub use systems::hadoop::files::Files;
+pub use systems::hive::metastore::read_timeout;
+pub use systems::kafka::KAFKA_IMPORTER;
+pub use systems::kerberos::KRB5_IMPORTER;
+pub use systems::kubernetes::{KUBERNETES_IMPORTER, LIVENESS_TIMEOUT};
 pub use toml_edit::DocumentMut;
 
 /// Imports configuration files as a scenario, using this crate's [`IMPORTER`].
@@ -117,7 +69,8 @@ pub fn import(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Imported, Diagnostic> {
-    run(&[&IMPORTER], &files.into(), reader, vocabulary).map(|(imported, ..)| imported)
+    run(Systems::of(&[IMPORTER]), &[&IMPORTER], &files.into(), reader, vocabulary)
+        .map(|(imported, ..)| imported)
 }
 
 /// Runs each importer that has files in `inputs`, in order, and returns their combined scenario.
@@ -152,13 +105,15 @@ fn import_listing_files(
         return Err(Diagnostic::of_file("import", "no configuration files were given"));
     }
     let origins = &inputs.containers.origins;
-    let mut result =
-        run(&needed, inputs, reader, vocabulary).map_err(|error| origins.relocate_error(error))?;
+    let mut result = run(Systems::of(importers), &needed, inputs, reader, vocabulary)
+        .map_err(|error| origins.relocate_error(error))?;
     result.1 = origins.sources(&result.1);
     Ok(result)
 }
 
+/// `importers` are those among `systems` that have files.
 fn run(
+    systems: Systems,
     importers: &[&Importer],
     inputs: &Inputs,
     reader: &dyn FileReader,
@@ -173,15 +128,14 @@ fn run(
             return Err(Diagnostic { hint, ..Diagnostic::of_file("--profile", message) });
         }
     }
-    let mut draft = Draft::new(inputs, reader, vocabulary);
+    let mut draft = Draft::new(systems.clone(), inputs, reader, vocabulary);
     for importer in importers {
         (importer.read)(&mut draft)?;
     }
     draft.read_hosts()?;
     let mut inventory =
         inventory::reconcile(&mut draft).map_err(|error| draft.diagnostic(error))?;
-    hbase::add_regions(&mut draft);
-    security::prepare(&mut draft);
+    systems.iter().for_each(|system| (system.complete)(&mut draft));
 
     let (unassessed, mut notes) = unassessed::collect(&draft, &inventory);
     notes.extend(draft.cluster.oversized_roles());

@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
 use super::service::{Platform, Service, Value, plain_name};
+use crate::formats::host_files::{is_address, is_loopback};
 use crate::host_and_port;
-use crate::host_files::{is_address, is_loopback};
-use crate::hosts::NAMES_MAX;
+use crate::inventory::hosts::NAMES_MAX;
 
 #[derive(Default)]
-pub(super) struct Directory {
+pub(crate) struct Directory {
     hosts: BTreeMap<String, Vec<String>>,
     /// The replica counts of Kubernetes workloads, by name.
     replicas: BTreeMap<String, usize>,
@@ -22,24 +22,24 @@ pub(super) struct Directory {
 }
 
 /// Whether the name means "this container".
-pub(super) fn is_own_address(host: &str) -> bool {
+pub(crate) fn is_own_address(host: &str) -> bool {
     is_loopback(host) || ["", "0.0.0.0", "::"].contains(&host)
 }
 
 /// The host in an address such as `1@host:9093` or `thrift://host:9083/path`.
-pub(super) fn host_of(address: &str) -> &str {
+pub(crate) fn host_of(address: &str) -> &str {
     let address = address.split_once("://").map_or(address, |(_, rest)| rest);
     let address = address.split('/').next().unwrap_or_default();
     host_and_port(address.rsplit('@').next().unwrap_or_default()).0
 }
 
 /// The hosts in a list of addresses.
-pub(super) fn hosts_in(list: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn hosts_in(list: &str) -> impl Iterator<Item = &str> {
     list.split([',', ';']).filter(|item| !item.trim().is_empty()).map(host_of)
 }
 
 impl Directory {
-    pub(super) fn of(services: &[Service]) -> Directory {
+    pub(crate) fn of(services: &[Service]) -> Directory {
         let mut directory = Directory::default();
         for service in services {
             for name in &service.aliases {
@@ -63,18 +63,18 @@ impl Directory {
     }
 
     /// The hosts of the containers that have this name.
-    pub(super) fn resolve(&self, name: &str) -> &[String] {
+    pub(crate) fn resolve(&self, name: &str) -> &[String] {
         let name = name.trim().to_lowercase();
         let label = name.split('.').next().filter(|_| !is_address(&name));
         self.hosts.get(&name).or_else(|| self.hosts.get(label?)).map_or(&[], Vec::as_slice)
     }
 
-    pub(super) fn is_name_of(&self, name: &str, host: &str) -> bool {
+    pub(crate) fn is_name_of(&self, name: &str, host: &str) -> bool {
         self.resolve(name) == [host]
     }
 
     /// Lists the replicas in place of each name that stands for several.
-    pub(super) fn expand(&self, list: &str) -> String {
+    pub(crate) fn expand(&self, list: &str) -> String {
         // ZooKeeper's chroot follows the last address.
         let end = if list.contains("://") { None } else { list.find('/') };
         let (addresses, chroot) = list.split_at(end.unwrap_or(list.len()));
@@ -93,7 +93,7 @@ impl Directory {
 
     /// Rejects a member of a quorum that its StatefulSet does not start. It would be simulated as a
     /// working server.
-    pub(super) fn check_members(&self, list: &Value) -> Result<(), Diagnostic> {
+    pub(crate) fn check_members(&self, list: &Value) -> Result<(), Diagnostic> {
         for host in hosts_in(&list.text).filter(|host| self.resolve(host).is_empty()) {
             let pod = host.split('.').next().unwrap_or_default();
             if let Some((name, index)) = pod.rsplit_once('-')
@@ -108,7 +108,7 @@ impl Directory {
 
     /// Rejects a voter that is missing from the Compose file that has several of the others. A
     /// cluster on several machines has one voter in each file, or lists full names or addresses.
-    pub(super) fn check_voters(&self, voters: &[(&Value, &str)]) -> Result<(), Diagnostic> {
+    pub(crate) fn check_voters(&self, voters: &[(&Value, &str)]) -> Result<(), Diagnostic> {
         let hosts = BTreeSet::from_iter(voters.iter().flat_map(|(_, host)| self.resolve(host)));
         let projects = Vec::from_iter(hosts.into_iter().filter_map(|host| self.projects.get(host)));
         let is_shared = BTreeSet::from_iter(&projects).len() < projects.len();
@@ -125,7 +125,7 @@ impl Directory {
     }
 
     /// Each host, followed by its other names and by the longer forms that occur in `texts`.
-    pub(super) fn aliases<'a>(&'a self, texts: impl Iterator<Item = &'a str>) -> Vec<Vec<String>> {
+    pub(crate) fn aliases<'a>(&'a self, texts: impl Iterator<Item = &'a str>) -> Vec<Vec<String>> {
         let is_separator = |c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c);
         let words = texts.flat_map(|text| text.split(is_separator)).filter(|it| it.contains('.'));
         let mut names: BTreeMap<&String, BTreeSet<String>> = BTreeMap::new();

@@ -6,16 +6,17 @@ use hadr_scenario::syntax::diagnostic::Diagnostic;
 use saphyr::{MarkedYaml, Marker, ScalarStyle, YamlData};
 
 use super::origins::Place;
-use crate::yaml::{self, Content};
+use crate::formats::yaml;
+use crate::formats::yaml::Content;
 
 #[derive(Clone, Debug)]
-pub(super) struct Node {
+pub(crate) struct Node {
     /// The position of the value, or of its key if it has one.
-    pub(super) place: Place,
+    pub(crate) place: Place,
     /// Compose's `!reset` and `!override` discard what earlier files set.
-    pub(super) replaces: bool,
+    pub(crate) replaces: bool,
     /// `!reset` also discards its own value.
-    pub(super) is_reset: bool,
+    pub(crate) is_reset: bool,
     /// Whether it is a scalar without quotes, which may be a number.
     is_plain: bool,
     value: Value,
@@ -32,24 +33,24 @@ enum Value {
 
 impl Node {
     /// The value of a key, unless it is null.
-    pub(super) fn get(&self, key: &str) -> Option<&Node> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Node> {
         self.entry(key).filter(|node| !matches!(node.value, Value::Null))
     }
 
-    pub(super) fn entry(&self, key: &str) -> Option<&Node> {
+    pub(crate) fn entry(&self, key: &str) -> Option<&Node> {
         if let Value::Mapping(entries) = &self.value { entries.get(key) } else { None }
     }
 
-    pub(super) fn at(&self, path: &[&str]) -> Option<&Node> {
+    pub(crate) fn at(&self, path: &[&str]) -> Option<&Node> {
         path.iter().try_fold(self, |node, key| node.get(key))
     }
 
-    pub(super) fn text(&self) -> Option<&str> {
+    pub(crate) fn text(&self) -> Option<&str> {
         if let Value::Scalar(text, _) = &self.value { Some(text) } else { None }
     }
 
     /// The value of a whole number as YAML 1.1 writes it, such as `12_000` or the octal `0750`.
-    pub(super) fn integer(&self) -> Option<i64> {
+    pub(crate) fn integer(&self) -> Option<i64> {
         let text = self
             .text()
             .filter(|it| self.is_plain && it.starts_with(|c: char| c.is_ascii_digit()))?;
@@ -62,34 +63,34 @@ impl Node {
     }
 
     /// The scalar at `path`, or an empty string.
-    pub(super) fn text_at(&self, path: &[&str]) -> &str {
+    pub(crate) fn text_at(&self, path: &[&str]) -> &str {
         self.at(path).and_then(Node::text).unwrap_or_default()
     }
 
-    pub(super) fn block_start(&self) -> Option<&Place> {
+    pub(crate) fn block_start(&self) -> Option<&Place> {
         if let Value::Scalar(_, start) = &self.value { start.as_ref() } else { None }
     }
 
     /// Whether it is a scalar or null.
-    pub(super) fn is_leaf(&self) -> bool {
+    pub(crate) fn is_leaf(&self) -> bool {
         matches!(self.value, Value::Null | Value::Scalar(..))
     }
 
-    pub(super) fn items(&self) -> &[Node] {
+    pub(crate) fn items(&self) -> &[Node] {
         if let Value::List(items) = &self.value { items } else { &[] }
     }
 
-    pub(super) fn items_at(&self, path: &[&str]) -> &[Node] {
+    pub(crate) fn items_at(&self, path: &[&str]) -> &[Node] {
         self.at(path).map_or(&[], Node::items)
     }
 
     /// The entries of a mapping, by key.
-    pub(super) fn entries(&self) -> impl Iterator<Item = (&str, &Node)> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &Node)> {
         let entries = if let Value::Mapping(entries) = &self.value { Some(entries) } else { None };
         entries.into_iter().flatten().map(|(key, node)| (key.as_str(), node))
     }
 
-    pub(super) fn entries_at(
+    pub(crate) fn entries_at(
         &self,
         path: &[&str],
     ) -> impl Iterator<Item = (&str, &Node)> + use<'_> {
@@ -98,7 +99,7 @@ impl Node {
 }
 
 /// Returns the root of each document.
-pub(super) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
+pub(crate) fn parse(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
     let text = yaml::with_closers_moved(text);
     let file = File { start: Place::start_of(path), lines: text.lines().collect() };
     let roots = yaml::load(&text, Content::Resources);

@@ -10,7 +10,9 @@ use hadr_scenario::syntax::source::{FileReader, resolve_path};
 
 use super::document::Node;
 use super::origins::{Excerpt, Place};
-use crate::{ARCHIVE_SEPARATOR, text};
+use crate::ARCHIVE_SEPARATOR;
+use crate::formats::text;
+use crate::importer::Systems;
 
 /// Replicas, shared files and nested variables all multiply a small input.
 const EXPANDED_BYTES_MAX: usize = 16 << 20;
@@ -19,11 +21,11 @@ const ITEM_BYTES: usize = 128;
 
 /// A file, or a file inside a YAML document.
 #[derive(Debug)]
-pub(super) struct Text {
-    pub(super) text: String,
-    pub(super) excerpt: Excerpt,
+pub(crate) struct Text {
+    pub(crate) text: String,
+    pub(crate) excerpt: Excerpt,
     /// The path of a file that stands alone.
-    pub(super) path: Option<String>,
+    pub(crate) path: Option<String>,
     line_ends: Vec<usize>,
 }
 
@@ -33,42 +35,53 @@ impl Text {
         Text { text, excerpt, path, line_ends }
     }
 
-    pub(super) fn of_file(path: &str, text: String) -> Text {
+    pub(crate) fn of_file(path: &str, text: String) -> Text {
         let excerpt = Excerpt { start: Place::start_of(path), keeps_lines: true };
         Text::new(text, excerpt, Some(path.to_string()))
     }
 
-    pub(super) fn of_node(node: &Node, text: &str) -> Text {
+    pub(crate) fn of_node(node: &Node, text: &str) -> Text {
         let start = node.block_start().unwrap_or(&node.place).clone();
         let excerpt = Excerpt { start, keeps_lines: node.block_start().is_some() };
         Text::new(text.replace("\r\n", "\n"), excerpt, None)
     }
 
     /// Moves a parser's error in this text to the user's file.
-    pub(super) fn diagnostic(&self, error: SpannedError) -> Diagnostic {
+    pub(crate) fn diagnostic(&self, error: SpannedError) -> Diagnostic {
         let hint = error.hint.as_deref().unwrap_or("correct this file");
         self.place(error.place.offset).error(&*error.claim, hint)
     }
 
     /// The start of the line that contains a byte offset.
-    pub(super) fn place(&self, offset: usize) -> Place {
+    pub(crate) fn place(&self, offset: usize) -> Place {
         self.excerpt.place(self.line_ends.partition_point(|end| *end < offset) + 1, 1)
     }
 }
 
-pub(super) struct Loader<'a> {
+pub(crate) struct Loader<'a> {
+    pub(crate) systems: Systems,
     reader: &'a dyn FileReader,
     files: RefCell<BTreeMap<String, Result<Rc<Text>, Diagnostic>>>,
     expanded_bytes: Cell<usize>,
 }
 
 impl<'a> Loader<'a> {
-    pub(super) fn new(reader: &'a dyn FileReader) -> Loader<'a> {
-        Loader { reader, files: RefCell::default(), expanded_bytes: Cell::new(0) }
+    pub(crate) fn new(systems: &Systems, reader: &'a dyn FileReader) -> Loader<'a> {
+        Loader {
+            systems: systems.clone(),
+            reader,
+            files: RefCell::default(),
+            expanded_bytes: Cell::new(0),
+        }
+    }
+
+    /// Whether an image's daemon may read a mounted file of this name.
+    pub(crate) fn is_configuration(&self, name: &str) -> bool {
+        self.systems.mounted_files().any(|known| known == name)
     }
 
     /// Counts an item of `bytes` towards the limit.
-    pub(super) fn charge(&self, bytes: usize, place: &Place) -> Result<(), Diagnostic> {
+    pub(crate) fn charge(&self, bytes: usize, place: &Place) -> Result<(), Diagnostic> {
         self.expanded_bytes.set(self.expanded_bytes.get() + ITEM_BYTES + bytes);
         if EXPANDED_BYTES_MAX < self.expanded_bytes.get() {
             let message =
@@ -79,12 +92,12 @@ impl<'a> Loader<'a> {
     }
 
     /// The text of one of the files that were given or found.
-    pub(super) fn read_path(&self, path: &str) -> Option<String> {
+    pub(crate) fn read_path(&self, path: &str) -> Option<String> {
         text::read(path, self.reader).ok()
     }
 
     /// Reads the file that is named at `place`. `None` if it is missing, or is on the Docker host.
-    pub(super) fn read(&self, name: &str, place: &Place) -> Result<Option<Rc<Text>>, Diagnostic> {
+    pub(crate) fn read(&self, name: &str, place: &Place) -> Result<Option<Rc<Text>>, Diagnostic> {
         self.charge(name.len(), place)?;
         if name.starts_with(['/', '~', '$', '\\']) || name.contains(char::is_control) {
             return Ok(None);
@@ -101,7 +114,7 @@ impl<'a> Loader<'a> {
 }
 
 /// Removes `.` and `..` where possible. A path never leaves its archive.
-pub(super) fn normalise(path: &str) -> String {
+pub(crate) fn normalise(path: &str) -> String {
     let clean = |part: &str| path_clean::clean(part).to_string_lossy().replace(MAIN_SEPARATOR, "/");
     match path.rsplit_once(ARCHIVE_SEPARATOR) {
         Some((archive, entry)) => {

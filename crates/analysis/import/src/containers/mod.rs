@@ -1,22 +1,22 @@
 //! Expands Compose files and Kubernetes manifests into the files that their daemons would read.
 //!
-//! `compose` and `kubernetes` turn a platform's definitions into services. `images` applies each
-//! image's entry script to them, and `strimzi` does the same for that operator. The ordinary
-//! readers then import the generated files, and [`Origins`] maps their lines back to the user's.
+//! `compose` and `kubernetes` turn a platform's definitions into services. Each system's `Images`
+//! apply their entry scripts to them, and its `Operator` does the same for custom resources. The
+//! ordinary readers then import the generated files, and [`Origins`] maps their lines back to the
+//! user's.
 
 mod compose;
-mod dns;
-mod document;
-mod images;
-mod kubernetes;
-mod loader;
-mod origins;
-mod output;
+pub(crate) mod dns;
+pub(crate) mod document;
+pub(crate) mod images;
+pub(crate) mod kubernetes;
+pub(crate) mod loader;
+pub(crate) mod origins;
+pub(crate) mod output;
 mod recognise;
-mod service;
-mod settings;
-mod spelling;
-mod strimzi;
+pub(crate) mod service;
+pub(crate) mod settings;
+pub(crate) mod spelling;
 
 use std::collections::BTreeSet;
 
@@ -33,14 +33,14 @@ use service::Service;
 pub(crate) use spelling::Target;
 pub use spelling::{Operation, Spelling, spell};
 
-use crate::copies::FileCopy;
-use crate::coverage::UnassessedService;
-use crate::inputs::FileFlag;
-use crate::inventory::{Basis, Facts, Fate, Inventory, Location};
-use crate::unassessed;
+use crate::discover::copies::FileCopy;
+use crate::importer::Systems;
+use crate::importer::inputs::FileFlag;
+use crate::inventory::coverage::UnassessedService;
+use crate::inventory::{Basis, Facts, Fate, Inventory, Location, unassessed};
 
 /// The remedy for a value that comes from outside the files.
-const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable in \
+pub(crate) const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable in \
                        .env or pass the output of `docker compose config`";
 
 /// A file that [`kind_of`] recognised.
@@ -105,8 +105,8 @@ pub(crate) struct ContainerFacts {
     pub(crate) origins: Origins,
     /// Each container's host, followed by its other names.
     pub(crate) aliases: Vec<Vec<String>>,
-    /// Every Kafka broker has a file, so none is to be assumed.
-    pub(crate) lists_all_brokers: bool,
+    /// The roles of which every server has a file, so that none is to be assumed.
+    pub(crate) complete_roles: BTreeSet<&'static str>,
     pub(crate) containers: Vec<Container>,
     pub(crate) ephemeral: Vec<EphemeralStorage>,
     /// What is assumed about the hosts of the imported containers.
@@ -222,31 +222,37 @@ fn read_services(
         }
     }
     let mut expansion = Expansion { errors, ..Expansion::default() };
-    let resources = kubernetes::Resources::of(&manifests)?;
+    let resources = kubernetes::Resources::of(&manifests, &loader.systems)?;
     let mut services = compose::services(&projects, loader, &mut expansion)?;
     services.extend(resources.services(loader, &mut expansion)?);
     Ok((services, manifests, expansion))
 }
 
 /// The containers of files whose settings cannot be imported. They still show which hosts exist.
-pub(crate) fn without_settings(files: &[ContainerFile], reader: &dyn FileReader) -> ContainerFacts {
-    let services = read_services(files, &Loader::new(reader)).map(|(services, ..)| services);
+pub(crate) fn without_settings(
+    systems: &Systems,
+    files: &[ContainerFile],
+    reader: &dyn FileReader,
+) -> ContainerFacts {
+    let services =
+        read_services(files, &Loader::new(systems, reader)).map(|(services, ..)| services);
     let containers =
         services.iter().flatten().flat_map(|it| it.containers(Container::UNKNOWN_ROLE));
     ContainerFacts { containers: containers.collect(), ..ContainerFacts::default() }
 }
 
 /// Expands container files. `ordinary` are the other configuration files, and `cluster` selects one
-/// of several Strimzi clusters.
+/// of an operator's several clusters.
 pub(crate) fn expand(
+    systems: &Systems,
     files: &[ContainerFile],
     ordinary: &[(&str, &'static str)],
     cluster: Option<&str>,
     reader: &dyn FileReader,
 ) -> Result<Expansion, Diagnostic> {
-    let loader = Loader::new(reader);
+    let loader = Loader::new(systems, reader);
     let (mut services, manifests, expansion) = read_services(files, &loader)?;
-    let resources = kubernetes::Resources::of(&manifests)?;
+    let resources = kubernetes::Resources::of(&manifests, &loader.systems)?;
     let variable_files =
         BTreeSet::from_iter(services.iter().flat_map(|it| it.variable_files.clone()));
     for file in files.iter().filter(|file| file.kind == Kind::Variables) {
@@ -259,7 +265,9 @@ pub(crate) fn expand(
     let mut output = Output::new(&loader, Directory::of(&services));
     (output.expansion, output.others) = (expansion, ordinary.to_vec());
     images::add(&services, &mut output)?;
-    strimzi::add(&resources, cluster, &mut output)?;
+    for operator in systems.operators() {
+        (operator.add)(&resources, cluster, &mut output)?;
+    }
     let is_handled = |it: &Service| output.handled.contains(&(it.label.clone(), it.place.clone()));
     let (handled, mut left_out): (Vec<_>, Vec<_>) = services.iter().partition(|it| is_handled(it));
     left_out.retain(|service| service.platform != service::Platform::Detached);

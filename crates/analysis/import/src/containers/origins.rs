@@ -16,40 +16,40 @@ pub const NEXT_FILE: &str = "<next file>";
 /// A position in one of the user's files. Lines and columns start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Place {
-    pub(super) file: Arc<str>,
-    pub(super) line: usize,
-    pub(super) column: usize,
+    pub(crate) file: Arc<str>,
+    pub(crate) line: usize,
+    pub(crate) column: usize,
 }
 
 impl Place {
-    pub(super) fn start_of(file: &str) -> Place {
+    pub(crate) fn start_of(file: &str) -> Place {
         Place { file: file.into(), line: 1, column: 1 }
     }
 
-    pub(super) fn error(&self, message: impl Into<String>, hint: &str) -> Diagnostic {
+    pub(crate) fn error(&self, message: impl Into<String>, hint: &str) -> Diagnostic {
         let (line, column, hint) = (self.line, self.column, Some(hint.to_string()));
         Diagnostic { line, column, hint, ..Diagnostic::of_file(&self.file, message) }
     }
 
-    pub(super) fn location(&self) -> Location {
+    pub(crate) fn location(&self) -> Location {
         Location { file: self.file.to_string(), line: self.line }
     }
 
-    pub(super) fn note(&self, note: &str) -> String {
+    pub(crate) fn note(&self, note: &str) -> String {
         format!("{}:{}: {note}", self.file, self.line)
     }
 }
 
 /// Where the text of a whole file, or of a file inside a YAML document, begins.
 #[derive(Clone, Debug)]
-pub(super) struct Excerpt {
-    pub(super) start: Place,
+pub(crate) struct Excerpt {
+    pub(crate) start: Place,
     /// Whether each line of the text is a line of the user's file. A quoted string's are not.
-    pub(super) keeps_lines: bool,
+    pub(crate) keeps_lines: bool,
 }
 
 impl Excerpt {
-    pub(super) fn place(&self, line: usize, column: usize) -> Place {
+    pub(crate) fn place(&self, line: usize, column: usize) -> Place {
         let mut place = self.start.clone();
         if self.keeps_lines {
             place.line += line.saturating_sub(1);
@@ -61,7 +61,7 @@ impl Excerpt {
 
 /// The source of a generated file.
 #[derive(Clone, Debug)]
-pub(super) enum Origin {
+pub(crate) enum Origin {
     Copy(Excerpt),
     /// The source of each line. The first line is a heading, which stands for the container.
     Lines(Vec<Place>),
@@ -70,9 +70,9 @@ pub(super) enum Origin {
 /// The origins of all generated files, by path.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Origins {
-    pub(super) files: BTreeMap<String, Origin>,
+    pub(crate) files: BTreeMap<String, Origin>,
     /// The settings that depend on a value from outside the files.
-    pub(super) unresolved: BTreeSet<Place>,
+    pub(crate) unresolved: BTreeSet<Place>,
 }
 
 impl Origins {

@@ -11,42 +11,43 @@ use super::service::{Platform, Service, Value};
 use super::settings::{Format, Settings};
 use super::spelling::{Form, Target};
 use super::{EphemeralStorage, Expansion, GeneratedFile};
-use crate::cluster::{RPC, SHARED_EDITS};
-use crate::copies::{FileCopy, Usage};
-use crate::display::{file_name, name_list};
-use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, REGIONSERVERS, WORKERS, YARN_SITE, ZOO_CFG};
-use crate::inputs::FileFlag;
-use crate::secrets::{key_without_value, mentions_secret};
-use crate::{ARCHIVE_SEPARATOR, text, xml};
+use crate::ARCHIVE_SEPARATOR;
+use crate::discover::copies::{FileCopy, Usage};
+use crate::formats::{text, xml};
+use crate::importer::display::{file_name, name_list};
+use crate::importer::inputs::FileFlag;
+use crate::importer::secrets::{key_without_value, mentions_secret};
+use crate::systems::hadoop::flags::{ENV_FILE, REGIONSERVERS, WORKERS, YARN_SITE};
+use crate::systems::hdfs::SHARED_EDITS;
 
 /// The width of a list of names in a note.
-pub(super) const LIST_WIDTH: usize = 1_000;
+pub(crate) const LIST_WIDTH: usize = 1_000;
 
 /// A file that is to be generated.
-pub(super) struct NewFile<'a> {
-    pub(super) flag: FileFlag,
+pub(crate) struct NewFile<'a> {
+    pub(crate) flag: FileFlag,
     /// The container or resource that it belongs to.
-    pub(super) owner: &'a str,
-    pub(super) place: &'a Place,
-    pub(super) name: &'a str,
-    pub(super) format: Format,
+    pub(crate) owner: &'a str,
+    pub(crate) place: &'a Place,
+    pub(crate) name: &'a str,
+    pub(crate) format: Format,
 }
 
-pub(super) struct Output<'a> {
-    pub(super) loader: &'a Loader<'a>,
-    pub(super) directory: Directory,
-    pub(super) expansion: Expansion,
+pub(crate) struct Output<'a> {
+    pub(crate) loader: &'a Loader<'a>,
+    pub(crate) directory: Directory,
+    pub(crate) expansion: Expansion,
     /// The paths and flags of the ordinary files that no imported container mounts.
-    pub(super) others: Vec<(&'a str, &'static str)>,
+    pub(crate) others: Vec<(&'a str, &'static str)>,
     /// The labels and positions of the services and resources that are imported.
-    pub(super) handled: BTreeSet<(String, Place)>,
+    pub(crate) handled: BTreeSet<(String, Place)>,
     /// The first position of each kind of remark, and the names that it concerns.
     remarks: BTreeMap<&'static str, (Place, BTreeSet<String>)>,
     /// The notes on placement that have been added.
     platforms: BTreeSet<&'static str>,
 }
 
-pub(super) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
+pub(crate) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
     format!("{}{ARCHIVE_SEPARATOR}{owner}/{name}", place.file)
 }
 
@@ -54,31 +55,32 @@ pub(super) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
 fn settings_in(text: &str) -> Vec<(String, String)> {
     match xml::parse(0, text).ok().filter(|_| text::is_xml(text)) {
         Some(steps) => xml::properties(steps).into_iter().map(|it| (it.name, it.value)).collect(),
-        None => {
-            crate::properties::effective(0, text).into_iter().map(|it| (it.key, it.value)).collect()
-        }
+        None => crate::formats::properties::effective(0, text)
+            .into_iter()
+            .map(|it| (it.key, it.value))
+            .collect(),
     }
 }
 
 impl<'a> Output<'a> {
-    pub(super) fn new(loader: &'a Loader<'a>, directory: Directory) -> Output<'a> {
+    pub(crate) fn new(loader: &'a Loader<'a>, directory: Directory) -> Output<'a> {
         let (expansion, others, handled, remarks, platforms) = Default::default();
         Output { loader, directory, expansion, others, handled, remarks, platforms }
     }
 
-    pub(super) fn note(&mut self, place: &Place, note: &str) {
+    pub(crate) fn note(&mut self, place: &Place, note: &str) {
         self.expansion.notes.push(place.note(note));
     }
 
     /// Adds a name to the list at the end of a note, which is shown once.
-    pub(super) fn remark(&mut self, place: &Place, note: &'static str, name: &str) {
+    pub(crate) fn remark(&mut self, place: &Place, note: &'static str, name: &str) {
         let entry = self.remarks.entry(note).or_insert_with(|| (place.clone(), BTreeSet::new()));
         entry.1.insert(name.to_string());
     }
 
     /// Whether ordinary files already describe the system that `flags` belong to. They are then
     /// preferred, because merging two descriptions would give a cluster that does not exist.
-    pub(super) fn is_described(&mut self, flags: &[FileFlag], label: &str, place: &Place) -> bool {
+    pub(crate) fn is_described(&mut self, flags: &[FileFlag], label: &str, place: &Place) -> bool {
         let Some((path, _)) =
             self.others.iter().find(|(_, name)| flags.iter().any(|it| it.name == *name))
         else {
@@ -95,10 +97,10 @@ impl<'a> Output<'a> {
 
     /// Whether each server that a file lists is a container.
     fn lists_only_containers(&self, text: &str) -> bool {
-        const LISTS: [&str; 5] =
-            ["fs.default", RPC, "zookeeper.connect", "controller.quorum.", "server."];
+        let keys = Vec::from_iter(self.loader.systems.files().flat_map(|kind| kind.server_lists));
         let settings = settings_in(text);
-        let lists = settings.iter().filter(|(key, _)| LISTS.iter().any(|it| key.starts_with(it)));
+        let lists =
+            settings.iter().filter(|(key, _)| keys.iter().any(|start| key.starts_with(**start)));
         // A value without a port is a timeout or a nameservice.
         let mut hosts = lists
             .filter(|(_, value)| value.rsplit("//").next().is_some_and(|it| it.contains(':')))
@@ -115,8 +117,11 @@ impl<'a> Output<'a> {
     fn dismiss_unused_files(&mut self, flags: &[FileFlag], services: &[&Service]) {
         let is_rival = |name: &str| flags.iter().any(|flag| flag.name == name);
         let is_unused = |&(path, name): &(&str, &str)| {
-            let kinds = [CORE_SITE, HDFS_SITE, ZOO_CFG, crate::kafka::SERVER];
-            let is_comparable = kinds.iter().any(|flag| flag.name == name);
+            let is_comparable = self
+                .loader
+                .systems
+                .files()
+                .any(|kind| kind.flag.name == name && !kind.server_lists.is_empty());
             let Some(text) = self.loader.read_path(path).filter(|_| is_comparable) else {
                 return false;
             };
@@ -135,17 +140,17 @@ impl<'a> Output<'a> {
     }
 
     /// States that each replica of a service runs `role`.
-    pub(super) fn add_containers(&mut self, role: &'static str, service: &Service) {
+    pub(crate) fn add_containers(&mut self, role: &'static str, service: &Service) {
         self.expansion.facts.containers.extend(service.containers(role));
     }
 
     /// The path of the file that was added last.
-    pub(super) fn last_path(&self) -> String {
+    pub(crate) fn last_path(&self) -> String {
         self.expansion.files.last().map(|file| file.path.clone()).unwrap_or_default()
     }
 
     /// Turns the file that was added last into a copy, which is checked but not simulated.
-    pub(super) fn demote_to_copy(&mut self, owner: &Service, usage: Usage) {
+    pub(crate) fn demote_to_copy(&mut self, owner: &Service, usage: Usage) {
         let Some(GeneratedFile { path, flag: Some(flag), text }) = self.expansion.files.pop()
         else {
             return;
@@ -159,7 +164,7 @@ impl<'a> Output<'a> {
     }
 
     /// Decides whether to import the services of one system.
-    pub(super) fn accept(
+    pub(crate) fn accept(
         &mut self,
         flags: &[FileFlag],
         services: &[&Service],
@@ -194,7 +199,7 @@ impl<'a> Output<'a> {
         Ok(true)
     }
 
-    pub(super) fn note_placement(&mut self, platform: Platform, place: &Place) {
+    pub(crate) fn note_placement(&mut self, platform: Platform, place: &Place) {
         let Some((placement, note)) = platform.placement() else { return };
         self.expansion.facts.placement.get_or_insert(placement);
         // It comes first, since it qualifies every result.
@@ -204,18 +209,18 @@ impl<'a> Output<'a> {
     }
 
     /// Lists something as not assessed, which unlike a note appears in the headline.
-    pub(super) fn leave_out(&mut self, place: &Place, name: String) {
+    pub(crate) fn leave_out(&mut self, place: &Place, name: String) {
         self.expansion.omissions.push((place.clone(), name));
     }
 
     /// Reports a daemon whose data, in `folders`, does not outlive its container.
-    pub(super) fn check_storage(&mut self, role: &'static str, service: &Service, folders: &str) {
+    pub(crate) fn check_storage(&mut self, role: &'static str, service: &Service, folders: &str) {
         if service.loses(folders) {
             self.note_ephemeral(role, &service.place, &service.label);
         }
     }
 
-    pub(super) fn note_ephemeral(&mut self, role: &'static str, place: &Place, label: &str) {
+    pub(crate) fn note_ephemeral(&mut self, role: &'static str, place: &Place, label: &str) {
         let storage = EphemeralStorage { role, label: label.to_string(), at: place.location() };
         self.expansion.facts.ephemeral.push(storage);
         let note =
@@ -225,20 +230,20 @@ impl<'a> Output<'a> {
     }
 
     /// Notes settings that hadr cannot see.
-    pub(super) fn check_script(&mut self, service: &Service) {
+    pub(crate) fn check_script(&mut self, service: &Service) {
         if service.has_script() {
             let note = "start-up scripts are not run; assuming they change no other setting in";
             self.remark(&service.place, note, &service.label);
         }
     }
 
-    pub(super) fn add_target(&mut self, file: &'static str, service: &Service, form: Form) {
+    pub(crate) fn add_target(&mut self, file: &'static str, service: &Service, form: Form) {
         let (owner, place) = (service.label.clone(), service.place.clone());
         self.expansion.targets.push(Target { file, owner, place, form });
     }
 
     /// Generates a file, and returns its path.
-    pub(super) fn add(
+    pub(crate) fn add(
         &mut self,
         file: &NewFile<'_>,
         settings: &Settings,
@@ -255,7 +260,7 @@ impl<'a> Output<'a> {
     }
 
     /// Adds a file that keeps the lines of `source`. Without a flag, it has yet to be recognised.
-    pub(super) fn add_copy(
+    pub(crate) fn add_copy(
         &mut self,
         path: &str,
         flag: Option<FileFlag>,
@@ -294,7 +299,7 @@ impl<'a> Output<'a> {
     }
 
     /// Removes the files that a service reads from those that compete with the containers.
-    pub(super) fn claim_files(&mut self, service: &Service) {
+    pub(crate) fn claim_files(&mut self, service: &Service) {
         let mounted = service.files.values().filter_map(|file| file.path.as_ref());
         for path in mounted.chain(&service.variable_files) {
             self.others.retain(|(other, _)| normalise(other) != *path);
@@ -302,7 +307,7 @@ impl<'a> Output<'a> {
         }
     }
 
-    pub(super) fn finish(mut self) -> Expansion {
+    pub(crate) fn finish(mut self) -> Expansion {
         let mut notes = Vec::new();
         for (note, (place, names)) in &self.remarks {
             let names = name_list(&Vec::from_iter(names), LIST_WIDTH);

@@ -2,26 +2,17 @@
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
-use super::document::{self, Node};
-use super::images::hadoop_variables::setting_of;
+use super::document;
+use super::document::Node;
 use super::origins::Place;
-use crate::display::file_name;
-use crate::kubernetes_secrets::defines_secret;
-use crate::{templates, text};
+use crate::formats::kubernetes_secrets::defines_secret;
+use crate::formats::{templates, text};
+use crate::importer::Systems;
+use crate::importer::display::file_name;
+use crate::systems::hadoop::variables::setting_of;
 
-/// A file without any of these kinds describes no daemon that is read from containers.
-const KINDS: [&str; 10] = [
-    "ConfigMap",
-    "StatefulSet",
-    "Deployment",
-    "DaemonSet",
-    "Service",
-    "List",
-    "Kafka",
-    "Elasticsearch",
-    "ZookeeperCluster",
-    "OpenSearchCluster",
-];
+/// A file without any of these kinds, or of an importer's, describes no daemon that is read.
+const KINDS: [&str; 6] = ["ConfigMap", "StatefulSet", "Deployment", "DaemonSet", "Service", "List"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
@@ -32,7 +23,7 @@ pub(crate) enum Kind {
 }
 
 /// The kind of container file that a text seems to be. It need not be valid.
-pub(crate) fn kind_of(path: &str, text: &str) -> Option<Kind> {
+pub(crate) fn kind_of(systems: &Systems, path: &str, text: &str) -> Option<Kind> {
     if text.starts_with("#!") || path.ends_with(".sh") || text::is_xml(text) {
         return None;
     }
@@ -42,7 +33,12 @@ pub(crate) fn kind_of(path: &str, text: &str) -> Option<Kind> {
         pairs.map(move |(key, value)| (key.trim_matches(marks), value.trim_matches(marks)))
     };
     let has = |names: &[&str]| fields().any(|(key, _)| names.contains(&key));
-    let is_read = |kind: &str| KINDS.iter().any(|known| kind.starts_with(known));
+    let is_read = |kind: &str| {
+        KINDS
+            .iter()
+            .chain(systems.all(|system| system.manifest_kinds))
+            .any(|known| kind.starts_with(known))
+    };
     let is_top_level = |line: &str| line.starts_with("services:") || line.starts_with("include:");
     let has_services = text.lines().any(is_top_level) || text::is_json(text) && has(&["services"]);
     let is_named = file_name(path).contains("compose");
@@ -63,7 +59,7 @@ pub(crate) fn kind_of(path: &str, text: &str) -> Option<Kind> {
 }
 
 /// Parses a Compose file or manifests, unless they are a template.
-pub(super) fn parse_rendered(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
+pub(crate) fn parse_rendered(path: &str, text: &str) -> Result<Vec<Node>, Diagnostic> {
     let parsed = document::parse(path, text);
     // Valid documents also hold templates for other programs, such as Prometheus alerts.
     let is_chart =

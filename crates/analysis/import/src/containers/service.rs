@@ -8,56 +8,40 @@ use hadr_scenario::syntax::diagnostic::Diagnostic;
 use super::Container;
 use super::loader::Text;
 use super::origins::Place;
-use crate::display::file_name;
-use crate::hosts::NAMES_MAX;
+use crate::importer::display::file_name;
+use crate::inventory::hosts::NAMES_MAX;
 
-/// The mounted files that an image's daemon may read.
-pub(super) const CONFIGURATION_FILES: [&str; 13] = [
-    "server.properties",
-    "kafka.properties",
-    "zoo.cfg",
-    "zookeeper.properties",
-    "elasticsearch.yml",
-    "opensearch.yml",
-    "core-site.xml",
-    "hdfs-site.xml",
-    "yarn-site.xml",
-    "hbase-site.xml",
-    "hive-site.xml",
-    "hivemetastore-site.xml",
-    "metastore-site.xml",
-];
 /// Stand for a replica's name and number in a value that all replicas share.
-pub(super) const POD_NAME: &str = "${pod name}";
-pub(super) const POD_INDEX: &str = "${pod index}";
+pub(crate) const POD_NAME: &str = "${pod name}";
+pub(crate) const POD_INDEX: &str = "${pod index}";
 
 /// The value of a variable or setting.
 #[derive(Clone, Debug)]
-pub(super) struct Value {
-    pub(super) text: String,
-    pub(super) place: Place,
+pub(crate) struct Value {
+    pub(crate) text: String,
+    pub(crate) place: Place,
     /// Whether the text keeps a `${NAME}` whose value is not in the files.
-    pub(super) is_unresolved: bool,
+    pub(crate) is_unresolved: bool,
     /// Whether it has the default from a `${NAME:-default}`.
-    pub(super) is_default: bool,
+    pub(crate) is_default: bool,
 }
 
 impl Value {
-    pub(super) fn new(text: impl Into<String>, place: &Place) -> Value {
+    pub(crate) fn new(text: impl Into<String>, place: &Place) -> Value {
         Value { text: text.into(), place: place.clone(), is_unresolved: false, is_default: false }
     }
 
-    pub(super) fn unresolved(place: &Place) -> Value {
+    pub(crate) fn unresolved(place: &Place) -> Value {
         Value { is_unresolved: true, ..Value::new("${unknown}", place) }
     }
 
-    pub(super) fn with_text(&self, text: impl Into<String>) -> Value {
+    pub(crate) fn with_text(&self, text: impl Into<String>) -> Value {
         Value { text: text.into(), place: self.place.clone(), ..*self }
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Platform {
+pub(crate) enum Platform {
     Compose,
     Kubernetes,
     /// Variables that no container in the files uses.
@@ -66,7 +50,7 @@ pub(super) enum Platform {
 
 impl Platform {
     /// What is assumed about the containers' machines, in short and as a note.
-    pub(super) const fn placement(self) -> Option<(&'static str, &'static str)> {
+    pub(crate) const fn placement(self) -> Option<(&'static str, &'static str)> {
         match self {
             Platform::Detached => None,
             Platform::Compose => Some((
@@ -82,45 +66,45 @@ impl Platform {
 }
 
 #[derive(Debug)]
-pub(super) struct Service {
-    pub(super) platform: Platform,
-    pub(super) name: String,
+pub(crate) struct Service {
+    pub(crate) platform: Platform,
+    pub(crate) name: String,
     /// For messages, such as `service kafka1` or `StatefulSet kafka`.
-    pub(super) label: String,
-    pub(super) place: Place,
+    pub(crate) label: String,
+    pub(crate) place: Place,
     /// Without its tag. Empty for an image that is built from source.
-    pub(super) image: String,
+    pub(crate) image: String,
     /// The number at the start of the image's tag.
-    pub(super) major_version: Option<u32>,
+    pub(crate) major_version: Option<u32>,
     /// The words of the entry point and its arguments, if they replace the image's.
-    pub(super) command: Vec<Value>,
-    pub(super) has_init_container: bool,
-    pub(super) variables: BTreeMap<String, Value>,
-    /// The mounted [`CONFIGURATION_FILES`], by name.
-    pub(super) files: BTreeMap<String, Rc<Text>>,
+    pub(crate) command: Vec<Value>,
+    pub(crate) has_init_container: bool,
+    pub(crate) variables: BTreeMap<String, Value>,
+    /// The mounted configuration files, by name.
+    pub(crate) files: BTreeMap<String, Rc<Text>>,
     /// The paths of its `env_file`s.
-    pub(super) variable_files: Vec<String>,
+    pub(crate) variable_files: Vec<String>,
     /// The normalised paths of the sources of its bind mounts.
-    pub(super) mounts: Vec<String>,
+    pub(crate) mounts: Vec<String>,
     /// The folders whose contents outlive the container.
-    pub(super) volumes: Vec<String>,
+    pub(crate) volumes: Vec<String>,
     /// The folders that are in memory.
-    pub(super) memory_folders: Vec<String>,
+    pub(crate) memory_folders: Vec<String>,
     /// The node to which all its replicas are bound.
-    pub(super) node: Option<String>,
+    pub(crate) node: Option<String>,
     /// One for each replica.
-    pub(super) hosts: Vec<String>,
+    pub(crate) hosts: Vec<String>,
     /// Whether it runs on every node, of which the files do not give the number.
-    pub(super) is_on_every_node: bool,
+    pub(crate) is_on_every_node: bool,
     /// Other DNS names and addresses of all its replicas.
-    pub(super) aliases: Vec<String>,
+    pub(crate) aliases: Vec<String>,
     /// An error and notes that matter only if the service is imported.
-    pub(super) problem: Option<Diagnostic>,
-    pub(super) notes: Vec<String>,
+    pub(crate) problem: Option<Diagnostic>,
+    pub(crate) notes: Vec<String>,
 }
 
 impl Service {
-    pub(super) fn new(platform: Platform, kind: &str, name: &str, place: &Place) -> Service {
+    pub(crate) fn new(platform: Platform, kind: &str, name: &str, place: &Place) -> Service {
         let name = plain_name(name);
         Service {
             platform,
@@ -147,7 +131,7 @@ impl Service {
     }
 
     /// Its replicas, each of which runs `role`.
-    pub(super) fn containers(&self, role: &'static str) -> impl Iterator<Item = Container> {
+    pub(crate) fn containers(&self, role: &'static str) -> impl Iterator<Item = Container> {
         // The other names and the settings of a scaled service stand for all its replicas.
         let is_single = self.hosts.len() == 1;
         let aliases = if is_single { &self.aliases[..] } else { &[] };
@@ -166,7 +150,7 @@ impl Service {
         })
     }
 
-    pub(super) fn set_image(&mut self, reference: &str) {
+    pub(crate) fn set_image(&mut self, reference: &str) {
         // An unresolved tag such as `${VERSION}` has no slash.
         let name = reference.split('@').next().unwrap_or_default().to_lowercase();
         let folder = name.len() - file_name(&name).len();
@@ -176,12 +160,12 @@ impl Service {
     }
 
     /// The last part of the image's name, such as `cp-kafka`.
-    pub(super) fn image_name(&self) -> &str {
+    pub(crate) fn image_name(&self) -> &str {
         file_name(&self.image)
     }
 
     /// Returns the assumed number of replicas.
-    pub(super) fn run_on_every_node(&mut self) -> usize {
+    pub(crate) fn run_on_every_node(&mut self) -> usize {
         // Enough that the assumption causes no finding about spare DataNodes.
         const NODES_ASSUMED: usize = 5;
         self.is_on_every_node = true;
@@ -191,11 +175,11 @@ impl Service {
     }
 
     /// Keeps the first problem.
-    pub(super) fn fail(&mut self, error: Diagnostic) {
+    pub(crate) fn fail(&mut self, error: Diagnostic) {
         self.problem.get_or_insert(error);
     }
 
-    pub(super) fn set_variable(&mut self, name: &str, value: Value) {
+    pub(crate) fn set_variable(&mut self, name: &str, value: Value) {
         let name = name.trim();
         if !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
         {
@@ -207,7 +191,7 @@ impl Service {
     }
 
     /// Splits the script after `sh -c` into words, and applies the variables that it exports.
-    pub(super) fn set_command(&mut self, words: Vec<Value>) {
+    pub(crate) fn set_command(&mut self, words: Vec<Value>) {
         let mut is_script = false;
         for word in words {
             let is_flag = word.text.starts_with('-') && word.text.len() <= 5;
@@ -228,18 +212,18 @@ impl Service {
         exported.into_iter().for_each(|(name, value)| self.set_variable(&name, value));
     }
 
-    pub(super) fn runs(&self, programs: &[&str]) -> bool {
+    pub(crate) fn runs(&self, programs: &[&str]) -> bool {
         let is_listed = |name: &str| programs.iter().any(|program| name.starts_with(program));
         self.command.iter().any(|word| is_listed(file_name(&word.text)))
     }
 
     /// Whether something other than the image's entry point may change the settings.
-    pub(super) fn has_script(&self) -> bool {
+    pub(crate) fn has_script(&self) -> bool {
         self.has_init_container || !self.command.is_empty()
     }
 
     /// The `key=value` lines that its script writes, with `echo` or as the replacement of a `sed`.
-    pub(super) fn written_settings(&self) -> impl Iterator<Item = (String, Value)> {
+    pub(crate) fn written_settings(&self) -> impl Iterator<Item = (String, Value)> {
         self.command.iter().filter_map(|word| {
             let substitution = word.text.strip_prefix('s').and_then(|rest| {
                 let delimiter = rest.chars().next().filter(|c| "/|#@".contains(*c))?;
@@ -254,25 +238,25 @@ impl Service {
     }
 
     /// A variable that is set and not empty.
-    pub(super) fn variable(&self, name: &str) -> Option<&Value> {
+    pub(crate) fn variable(&self, name: &str) -> Option<&Value> {
         self.variables.get(name).filter(|value| !value.text.trim().is_empty())
     }
 
     /// The variables that start with `prefix`, without it.
-    pub(super) fn prefixed(&self, prefix: &str) -> impl Iterator<Item = (&str, &Value)> {
+    pub(crate) fn prefixed(&self, prefix: &str) -> impl Iterator<Item = (&str, &Value)> {
         self.variables.iter().filter_map(move |(name, value)| {
             Some((name.strip_prefix(prefix).filter(|rest| !rest.is_empty())?, value))
         })
     }
 
     /// The first of these files that is mounted.
-    pub(super) fn file(&self, names: &[&str]) -> Option<&Rc<Text>> {
+    pub(crate) fn file(&self, names: &[&str]) -> Option<&Rc<Text>> {
         names.iter().find_map(|name| self.files.get(*name))
     }
 
     /// Whether a restart or a replacement of the container empties one of the folders in a list.
     /// Without a list, the folders are unknown.
-    pub(super) fn loses(&self, folders: &str) -> bool {
+    pub(crate) fn loses(&self, folders: &str) -> bool {
         let is_pod = self.platform == Platform::Kubernetes;
         let is_lost = |folder: &str| {
             // A DataNode's folder may start with its storage type. A RAM disk is only a cache.
@@ -294,7 +278,7 @@ impl Service {
     }
 
     /// Renames the temporary folders in a list that are on a volume, since they are permanent.
-    pub(super) fn on_volumes(&self, folders: &str) -> String {
+    pub(crate) fn on_volumes(&self, folders: &str) -> String {
         let rename = |folder: &str| {
             let path = folder.trim().trim_start_matches("file:").trim_start_matches('/');
             let is_temporary = ["tmp", "var/tmp"].iter().any(|root| path.starts_with(root));
@@ -313,14 +297,14 @@ fn is_inside(path: &str, folder: &str) -> bool {
 }
 
 /// Splits a command line as a shell does, or else at spaces.
-pub(super) fn split_words(line: &Value) -> Vec<Value> {
+pub(crate) fn split_words(line: &Value) -> Vec<Value> {
     let words = shlex::split(&line.text)
         .unwrap_or_else(|| line.text.split_whitespace().map(String::from).collect());
     words.iter().map(|word| line.with_text(word.trim_end_matches(';'))).collect()
 }
 
 /// Reads `NAME=value` in a script. A value that the shell would compute is unresolved.
-pub(super) fn assignment(word: &Value) -> Option<(&str, Value)> {
+pub(crate) fn assignment(word: &Value) -> Option<(&str, Value)> {
     let (name, text) = word.text.split_once('=')?;
     let is_computed = text.replace(POD_NAME, "").replace(POD_INDEX, "").contains(['$', '`']);
     let value = Value { is_unresolved: false, ..word.with_text(text) };
@@ -328,13 +312,13 @@ pub(super) fn assignment(word: &Value) -> Option<(&str, Value)> {
 }
 
 /// Makes a name safe as a host name, in a path and in a message.
-pub(super) fn plain_name(name: &str) -> String {
+pub(crate) fn plain_name(name: &str) -> String {
     let plain = |c: char| if c.is_ascii_alphanumeric() || "._-".contains(c) { c } else { '-' };
     let name = String::from_iter(name.trim_matches(['.', '_']).chars().take(120).map(plain));
     if name.is_empty() { "unnamed".to_string() } else { name }
 }
 
-pub(super) fn replica_count(text: &str, place: &Place) -> Result<usize, Diagnostic> {
+pub(crate) fn replica_count(text: &str, place: &Place) -> Result<usize, Diagnostic> {
     let hint = format!("expected a number from 0 to {NAMES_MAX}");
     let count = text.trim().parse().ok().filter(|count| *count <= NAMES_MAX);
     count.ok_or_else(|| match text.contains('$') {

@@ -5,14 +5,14 @@ use hadr_scenario::syntax::diagnostic::Diagnostic;
 use super::loader::{Loader, Text};
 use super::origins::Place;
 use super::service::{POD_INDEX, POD_NAME, Value};
-use crate::display::one_line;
-use crate::xml::escape;
+use crate::formats::xml::escape;
+use crate::importer::display::one_line;
 
 /// The limit on the variables of a container, and on the settings in a file that it mounts.
-pub(super) const SETTINGS_MAX: usize = 2_000;
+pub(crate) const SETTINGS_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Format {
+pub(crate) enum Format {
     Properties,
     Xml,
     Yaml,
@@ -21,9 +21,9 @@ pub(super) enum Format {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Settings(pub(super) Vec<(String, Value)>);
+pub(crate) struct Settings(pub(crate) Vec<(String, Value)>);
 
-pub(super) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic> {
+pub(crate) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic> {
     let message = format!("a container has more than {SETTINGS_MAX} settings");
     let error = || place.error(message, "remove those of unrelated programs");
     (count <= SETTINGS_MAX).then_some(()).ok_or_else(error)
@@ -31,11 +31,11 @@ pub(super) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic>
 
 impl Settings {
     /// Reads Java properties. Repeated keys are kept, so that they are reported.
-    pub(super) fn of_properties(file: &Text) -> Result<Settings, Diagnostic> {
-        let lines =
-            crate::properties::read(0, &file.text).map_err(|error| file.diagnostic(error))?;
+    pub(crate) fn of_properties(file: &Text) -> Result<Settings, Diagnostic> {
+        let lines = crate::formats::properties::read(0, &file.text)
+            .map_err(|error| file.diagnostic(error))?;
         check_count(lines.len(), &file.excerpt.start)?;
-        let setting = |line: crate::options::Line| {
+        let setting = |line: crate::formats::lines::Line| {
             let is_unresolved = line.value.contains("${");
             // The generated file is parsed again.
             let value = Value::new(line.value.replace('\\', r"\\"), &file.place(line.place.offset));
@@ -45,40 +45,40 @@ impl Settings {
     }
 
     /// The last value of a key, unless it is empty.
-    pub(super) fn get(&self, key: &str) -> Option<&Value> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Value> {
         let value = self.0.iter().rfind(|(own, _)| own == key).map(|(_, value)| value);
         value.filter(|value| !value.text.trim().is_empty())
     }
 
     /// The value of a key, or an empty string.
-    pub(super) fn text(&self, key: &str) -> &str {
+    pub(crate) fn text(&self, key: &str) -> &str {
         self.get(key).map_or("", |value| value.text.trim())
     }
 
-    pub(super) fn remove(&mut self, key: &str) {
+    pub(crate) fn remove(&mut self, key: &str) {
         self.0.retain(|(own, _)| own != key);
     }
 
-    pub(super) fn set(&mut self, key: &str, value: Value) {
+    pub(crate) fn set(&mut self, key: &str, value: Value) {
         self.remove(key);
         self.0.push((key.to_string(), value));
     }
 
     /// Sets a value that the image or operator supplies unless the user does.
-    pub(super) fn set_default(&mut self, key: &str, text: &str, place: &Place) {
+    pub(crate) fn set_default(&mut self, key: &str, text: &str, place: &Place) {
         if self.get(key).is_none() {
             self.set(key, Value::new(text, place));
         }
     }
 
-    pub(super) fn change(&mut self, key: &str, change: impl Fn(&str) -> String) {
+    pub(crate) fn change(&mut self, key: &str, change: impl Fn(&str) -> String) {
         for (_, value) in self.0.iter_mut().filter(|(own, _)| own == key) {
             value.text = change(&value.text);
         }
     }
 
     /// The settings of the replica with this number and host.
-    pub(super) fn of_replica(
+    pub(crate) fn of_replica(
         &self,
         index: usize,
         host: &str,
@@ -93,7 +93,7 @@ impl Settings {
     }
 
     /// A heading, followed by one line for each setting.
-    pub(super) fn render(&self, format: Format) -> String {
+    pub(crate) fn render(&self, format: Format) -> String {
         let quoted = |text: &str| format!("'{}'", text.replace('\'', "''"));
         let mut text =
             String::from(if format == Format::Xml { "<configuration>\n" } else { "#\n" });

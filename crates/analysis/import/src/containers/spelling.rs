@@ -1,23 +1,15 @@
 //! Says how a setting of an ordinary file is written in the user's container files.
 
-use super::images::hadoop_variables::{Site, Style};
-use super::images::{kafka_variables, zookeeper_variables};
+use std::sync::Arc;
+
 use super::origins::Place;
-use super::strimzi;
 use crate::PathImport;
 
 /// How a container or resource takes the settings of one file.
 #[derive(Clone, Debug)]
-pub(super) enum Form {
-    /// `aliases` are the variables without `CFG_` that are set, which Bitnami's image prefers.
-    Kafka {
-        prefix: &'static str,
-        aliases: Vec<String>,
-    },
-    KafkaArguments,
-    ZooKeeper(zookeeper_variables::Image),
-    Hadoop(Site, Style),
-    HiveOptions,
+pub(crate) enum Form {
+    /// A way that is particular to an image or an operator.
+    Own(Arc<dyn Spell>),
     /// A variable with the key's own name.
     Plain,
     /// A mounted file, which starts at this place.
@@ -27,21 +19,53 @@ pub(super) enum Form {
         name: String,
         path: String,
     },
-    /// The `config` mapping of a Strimzi resource, such as `spec.kafka.config`.
-    Strimzi(&'static str),
-    /// A KafkaTopic, which takes only the settings for replication.
-    Topic(strimzi::Replication),
     Unsupported,
+}
+
+impl Form {
+    pub(crate) fn own(form: impl Spell + 'static) -> Form {
+        Form::Own(Arc::new(form))
+    }
+}
+
+pub(crate) trait Spell: std::fmt::Debug + Send + Sync {
+    /// The edits that give `key` a value, which has only one line.
+    fn edits(&self, key: &str, value: &str) -> Vec<Edit>;
+}
+
+/// The part of a [`Spelling`] that does not depend on the container.
+pub(crate) struct Edit {
+    section: String,
+    operation: Operation,
+    name: String,
+    value: String,
+}
+
+/// The section that holds a container's variables.
+pub(crate) const ENVIRONMENT: &str = "environment";
+
+impl Edit {
+    pub(crate) fn new(section: &str, operation: Operation, name: &str, value: &str) -> Edit {
+        Edit { section: section.into(), operation, name: name.into(), value: value.into() }
+    }
+
+    pub(crate) fn variable(name: &str, value: &str) -> Edit {
+        Edit::new(ENVIRONMENT, Operation::Set, name, value)
+    }
+
+    pub(crate) fn unsupported(key: &str, value: &str) -> Edit {
+        Edit::new("", Operation::Unsupported, key, value)
+    }
 }
 
 /// A container or resource that supplies a generated file.
 #[derive(Clone, Debug)]
 pub(crate) struct Target {
     /// The standard name of the file.
-    pub(super) file: &'static str,
-    pub(super) owner: String,
-    pub(super) place: Place,
-    pub(super) form: Form,
+    pub(crate) file: &'static str,
+    pub(crate) owner: String,
+    pub(crate) place: Place,
+    pub(crate) form: Form,
 }
 
 impl Target {
@@ -85,60 +109,26 @@ pub struct Spelling {
 }
 
 fn spell_for(target: &Target, key: &str, value: &str) -> Vec<Spelling> {
-    use Operation::{Append, Paste, Set, Unsupported};
-    const VARIABLES: &str = "environment";
-    let (own, pair) = (key.to_string(), format!("{key}={value}"));
+    let edits = match &target.form {
+        Form::File(_) => vec![Edit::new(target.file, Operation::Paste, key, value)],
+        Form::Entry { name, .. } => vec![Edit::new(name, Operation::Paste, key, value)],
+        // The entry scripts join the lines of a variable, or drop all but the first.
+        _ if value.contains('\n') => vec![Edit::unsupported(key, value)],
+        Form::Own(form) => form.edits(key, value),
+        Form::Plain => vec![Edit::variable(key, value)],
+        Form::Unsupported => vec![Edit::unsupported(key, value)],
+    };
     let place = if let Form::File(start) = &target.form { start } else { &target.place };
-    let spelling = |(section, operation, name, value): (&str, _, _, _)| Spelling {
+    let spelling = |Edit { section, operation, name, value }| Spelling {
         path: place.file.to_string(),
         line: place.line,
         owner: target.owner.clone(),
-        section: section.to_string(),
+        section,
         operation,
         name,
         value,
     };
-    let edit = match &target.form {
-        Form::File(_) => (target.file, Paste, own, value.into()),
-        Form::Entry { name, .. } => (name.as_str(), Paste, own, value.into()),
-        // The entry scripts join the lines of a variable, or drop all but the first.
-        _ if value.contains('\n') => ("", Unsupported, own, value.into()),
-        Form::Kafka { prefix, aliases } => {
-            let alias =
-                Some(kafka_variables::variable_of(key, "KAFKA_")).filter(|it| aliases.contains(it));
-            (
-                VARIABLES,
-                Set,
-                alias.unwrap_or_else(|| kafka_variables::variable_of(key, prefix)),
-                value.into(),
-            )
-        }
-        Form::KafkaArguments => ("", Append, "command".into(), format!("--override {pair}")),
-        Form::ZooKeeper(image) => match (image.variable_of(key), image) {
-            (Some(name), _) => (VARIABLES, Set, name.into(), value.into()),
-            (None, zookeeper_variables::Image::Official) => {
-                (VARIABLES, Append, "ZOO_CFG_EXTRA".into(), pair)
-            }
-            (None, zookeeper_variables::Image::Bitnami) => {
-                (VARIABLES, Set, format!("ZOO_CFG_{}", key.replace('.', "_")), value.into())
-            }
-            (None, zookeeper_variables::Image::Confluent) => ("", Unsupported, own, value.into()),
-        },
-        Form::Hadoop(site, style) => (VARIABLES, Set, site.variable_of(key, *style), value.into()),
-        Form::HiveOptions => (VARIABLES, Append, "SERVICE_OPTS".into(), format!("-D{pair}")),
-        Form::Plain => (VARIABLES, Set, own, value.into()),
-        Form::Strimzi(section) if strimzi::may_be_ignored(key) => {
-            (*section, Unsupported, own, value.into())
-        }
-        Form::Strimzi(section) => (*section, Set, own, value.into()),
-        Form::Topic(topic) => {
-            let edits = topic.edits_for(key, value).into_iter();
-            let edits = edits.map(|(section, name, value)| (section, Set, name.into(), value));
-            return edits.map(spelling).collect();
-        }
-        Form::Unsupported => ("", Unsupported, own, value.into()),
-    };
-    vec![spelling(edit)]
+    edits.into_iter().map(spelling).collect()
 }
 
 /// Every edit of the user's container files that sets `key` in `file`, which is a standard name

@@ -1,13 +1,14 @@
 //! Unpacks zip, tar and gzip files in memory.
 
 use std::collections::BTreeMap;
-use std::io::{self, Cursor, Read};
+use std::io;
+use std::io::{Cursor, Read};
 
 use hadr_scenario::syntax::source::resolve_path;
 
 use super::{BYTES_MAX, ENTRIES_MAX};
-use crate::display::{file_name, one_line};
-use crate::text::lossy;
+use crate::formats::text::lossy;
+use crate::importer::display::{file_name, one_line};
 
 /// Each entry's contents by its path, or the reason why it has none.
 pub(super) type Entries = BTreeMap<String, Result<Vec<u8>, String>>;

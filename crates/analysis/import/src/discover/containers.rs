@@ -5,25 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
 
-use super::recognise::{self, UNRELATED};
+use super::copies::Usage;
+use super::recognise::UNRELATED;
 use super::select::{Candidate, inactive_content};
-use super::{Discovery, Found};
-use crate::containers::{self, ContainerFile, Expansion};
-use crate::copies::Usage;
-use crate::display::name_list;
-use crate::environment::property_lines;
-use crate::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE};
-use crate::inputs::FileFlag;
-use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
-use crate::{Inputs, PathImport, text, unassessed};
-
-/// The standard names of the kinds that are not recognised by their name alone.
-const OTHER_NAMES: [(FileFlag, &str); 4] = [
-    (crate::kafka::SERVER, "server.properties"),
-    (crate::kafka::PRODUCER, "producer.properties"),
-    (crate::elasticsearch::NODE_FILE, "elasticsearch.yml"),
-    (crate::flags::IMPALA_FLAGS, "impala.flags"),
-];
+use super::{Discovery, Found, recognise};
+use crate::containers::{ContainerFile, Expansion};
+use crate::formats::text;
+use crate::importer::display::name_list;
+use crate::importer::inputs::FileFlag;
+use crate::inventory::unassessed;
+use crate::systems::hadoop::environment::property_lines;
+use crate::systems::hadoop::flags::{CORE_SITE, ENV_FILE, HDFS_SITE};
+use crate::systems::hive::HIVE_SITE;
+use crate::{Inputs, PathImport, containers};
 
 impl Discovery {
     /// Remembers a file if it describes containers.
@@ -34,9 +28,10 @@ impl Discovery {
         text: &str,
         is_given: bool,
     ) {
-        let is_inactive = !is_given && recognise::inactive_reason(path).is_some();
-        if let Some(kind) = containers::kind_of(path, text).filter(|_| !is_inactive)
-            && recognise::by_name(path).is_none()
+        let systems = &self.systems.clone();
+        let is_inactive = !is_given && recognise::inactive_reason(systems, path).is_some();
+        if let Some(kind) = containers::kind_of(systems, path, text).filter(|_| !is_inactive)
+            && recognise::by_name(systems, path).is_none()
             && self.containers.iter().all(|known| known.path != path)
         {
             let text = text::decode(path, bytes);
@@ -53,6 +48,7 @@ impl Discovery {
         reader: &dyn FileReader,
         import: impl Fn(Discovery, &[Candidate]) -> Result<PathImport, Diagnostic>,
     ) -> Result<PathImport, Diagnostic> {
+        let systems = &self.systems.clone();
         let mut files = std::mem::take(&mut self.containers);
         files.retain(|file| flagged.flags().all(|(_, path)| path != file.path));
         if files.is_empty() {
@@ -66,9 +62,7 @@ impl Discovery {
         // Hadoop's variables in a YAML file are also read without the rest of it.
         let is_container = |it: &Candidate| files.iter().any(|file| file.path == it.path);
         let is_readable = |it: &Candidate| {
-            !is_container(it)
-                || [ETCD_CONF, KUBE_FLAGS].contains(&it.flag)
-                || has_plain_variables(it)
+            !is_container(it) || systems.reads_manifests(it.flag) || has_plain_variables(it)
         };
         let readable = Vec::from_iter(candidates.iter().filter(|it| is_readable(it)).cloned());
         if files.iter().any(|file| file.is_given && readable.iter().all(|it| it.path != file.path))
@@ -78,7 +72,7 @@ impl Discovery {
         self.notes.push(format!("{error} (so the container files are skipped)"));
         files.iter().for_each(|file| self.leave_out(&file.path));
         let found = Found { contents: std::mem::take(&mut self.contents), reader };
-        self.facts = containers::without_settings(&files, &found);
+        self.facts = containers::without_settings(systems, &files, &found);
         self.contents = found.contents;
         import(self, &readable).map_err(|_| error)
     }
@@ -100,9 +94,10 @@ impl Discovery {
         flagged: &Inputs,
         reader: &dyn FileReader,
     ) -> Result<(), Diagnostic> {
+        let systems = &self.systems.clone();
         let paths = BTreeSet::from_iter(files.iter().map(|file| file.path.as_str()));
         let is_ordinary = |it: &&Candidate| {
-            !paths.contains(&*it.path) && recognise::inactive_reason(&it.path).is_none()
+            !paths.contains(&*it.path) && recognise::inactive_reason(systems, &it.path).is_none()
         };
         let mut ordinary = Vec::from_iter(
             candidates.iter().filter(is_ordinary).map(|it| (&*it.path, it.flag.name)),
@@ -110,7 +105,7 @@ impl Discovery {
         ordinary.extend(flagged.files().map(|(flag, path)| (path, flag)));
         let found = Found { contents: std::mem::take(&mut self.contents), reader };
         let mut expansion =
-            containers::expand(files, &ordinary, flagged.cluster.as_deref(), &found)?;
+            containers::expand(systems, files, &ordinary, flagged.cluster.as_deref(), &found)?;
         self.contents = found.contents;
 
         let flags = Vec::from_iter(expansion.files.iter().filter_map(|file| file.flag));
@@ -119,7 +114,7 @@ impl Discovery {
             candidates.extract_if(.., |file| match (file.flag, paths.contains(&*file.path)) {
                 (ENV_FILE, true) => has_hadoop || !has_plain_variables(file),
                 (ENV_FILE, false) => has_hadoop && expansion.reads_variables_from(&file.path),
-                (ETCD_CONF | KUBE_FLAGS, _) => false,
+                (flag, _) if systems.reads_manifests(flag) => false,
                 (flag, is_container) => {
                     is_container || flags.contains(&flag) && flagged.paths(&flag).is_empty()
                 }
@@ -127,7 +122,8 @@ impl Discovery {
         {
             // An application's own site file can still weaken its clients.
             let is_read = expansion.is_mounted(&file.path);
-            let inactive = recognise::inactive_reason(&file.path).or(inactive_content(&file));
+            let inactive =
+                recognise::inactive_reason(systems, &file.path).or(inactive_content(&file));
             if file.flag == HDFS_SITE && !is_read && inactive.is_none() {
                 self.add_copy(&file, Usage::Last);
             }
@@ -156,7 +152,7 @@ impl Discovery {
         expansion.errors.iter().for_each(|error| self.leave_out(&error.file));
         self.notes.append(&mut expansion.notes);
         for target in &mut expansion.targets {
-            target.identify(|path| standard_name(*entries.get(path)?));
+            target.identify(|path| Some(systems.file(*entries.get(path)?)?.standard_name));
         }
         for (copy, text) in expansion.copies {
             self.contents.extend(text.map(|text| (copy.path.clone(), text.into_bytes())));
@@ -175,13 +171,14 @@ impl Discovery {
         flags: &[FileFlag],
         candidates: &mut Vec<Candidate>,
     ) -> Result<BTreeMap<String, FileFlag>, Diagnostic> {
+        let systems = &self.systems.clone();
         let mut entries = BTreeMap::new();
         for file in std::mem::take(&mut expansion.files) {
             let text = file.text.as_deref().unwrap_or_default();
-            let is_program = recognise::has_other_extension(&file.path);
+            let is_program = recognise::has_other_extension(systems, &file.path);
             match (
                 file.flag,
-                file.flag.ok_or(()).or_else(|()| recognise::kind(&file.path, text, false)),
+                file.flag.ok_or(()).or_else(|()| recognise::kind(systems, &file.path, text, false)),
             ) {
                 (Some(flag), _) => self.generated.push((flag, file.path.clone())),
                 (None, Ok(flag)) if is_program || flags.contains(&flag) => continue,
@@ -203,9 +200,4 @@ impl Discovery {
 /// Whether the reader of `--env-file` finds settings in a file.
 fn has_plain_variables(file: &Candidate) -> bool {
     file.flag == ENV_FILE && !property_lines(&file.path, &file.text).is_empty()
-}
-
-fn standard_name(flag: FileFlag) -> Option<&'static str> {
-    let by_name = recognise::STANDARD_NAMES.iter().map(|(name, flag)| (*flag, *name));
-    by_name.chain(OTHER_NAMES).find(|(own, _)| *own == flag).map(|(_, name)| name)
 }

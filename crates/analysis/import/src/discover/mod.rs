@@ -2,11 +2,14 @@
 
 mod archive;
 mod containers;
-mod recognise;
-mod select;
+pub(crate) mod copies;
+pub(crate) mod recognise;
+pub(crate) mod scripts;
+pub(crate) mod select;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use copies::{CheckedCopy, FileCopy};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
@@ -14,13 +17,14 @@ pub use recognise::is_scenario;
 use select::Candidate;
 
 use crate::containers::{ContainerFacts, ContainerFile, Target};
-use crate::copies::{self, CheckedCopy, FileCopy};
-use crate::coverage::{Coverage, UnassessedService};
-use crate::display::{file_name, name_list, one_line};
-use crate::flags::{HOSTS, INVENTORY};
+use crate::formats::text;
+use crate::importer::Systems;
+use crate::importer::display::{file_name, name_list, one_line};
+use crate::importer::inputs::{HOSTS, INVENTORY};
+use crate::importer::pasting::{Recorder, Snapshot};
 use crate::inventory::Contradiction;
-use crate::pasting::{Recorder, Snapshot};
-use crate::{FileFlag, Imported, Importer, Inputs, text};
+use crate::inventory::coverage::{Coverage, UnassessedService};
+use crate::{FileFlag, Imported, Importer, Inputs};
 
 /// Separates an archive's path from an entry's, as in `conf.zip!/hdfs-site.xml`.
 pub const ARCHIVE_SEPARATOR: &str = "!/";
@@ -104,7 +108,8 @@ pub fn import_paths(
     reader: &dyn FolderReader,
     vocabulary: &Vocabulary,
 ) -> Result<PathImport, Diagnostic> {
-    let (mut discovery, mut candidates) = (Discovery::default(), Vec::new());
+    let mut discovery = Discovery { systems: Systems::of(importers), ..Discovery::default() };
+    let mut candidates = Vec::new();
     for path in paths {
         candidates.extend(discovery.search(path, reader)?);
     }
@@ -134,7 +139,9 @@ fn import_without_strays(
         let others = candidates.iter().filter(|file| !strays.contains(&file.path));
         import(discovery, &Vec::from_iter(others.cloned()))
     };
-    let doubtful = candidates.iter().filter(|file| !file.is_given && recognise::is_doubtful(file));
+    let systems = &discovery.systems;
+    let doubtful =
+        candidates.iter().filter(|file| !file.is_given && recognise::is_doubtful(systems, file));
     let mut strays = BTreeSet::from_iter(doubtful.map(|file| &file.path));
     let all = import_without(&BTreeSet::new())?;
     let Some(Ok(mut result)) = (!strays.is_empty()).then(|| import_without(&strays)) else {
@@ -177,13 +184,14 @@ fn import_found(
     if let Some(path) = paths.first().filter(|_| inputs.files().next().is_none()) {
         return Err(discovery.nothing_found(path));
     }
-    let Discovery { contents, mut skipped, notes, targets, unassessed, copies, .. } = discovery;
+    let Discovery { systems, contents, mut skipped, notes, targets, unassessed, copies, .. } =
+        discovery;
     inputs.notes = notes;
     let found = Found { contents, reader };
     let others = skipped.iter().filter(|file| file.reason == recognise::UNRELATED);
     let others = others.map(|file| &*file.path);
-    inputs.scripted = crate::scripts::scripted_keys(others.clone(), &found);
-    inputs.unassessed = crate::unassessed::in_files(others, &found);
+    inputs.scripted = crate::discover::scripts::scripted_keys(&systems, others.clone(), &found);
+    inputs.unassessed = crate::inventory::unassessed::in_files(others, &found);
     inputs.unassessed.extend(unassessed);
     // The files that might have mattered come first.
     skipped.sort_by_key(|file| file.reason == recognise::UNRELATED);
@@ -204,6 +212,7 @@ fn import_found(
 
 #[derive(Clone, Default)]
 struct Discovery {
+    systems: Systems,
     /// Archive entries, and the files that were named, which may be pipes.
     contents: BTreeMap<String, Vec<u8>>,
     skipped: Vec<SkippedFile>,
@@ -254,10 +263,11 @@ impl Discovery {
         mut files: Vec<(String, u64)>,
         reader: &dyn FileReader,
     ) -> Result<Vec<Candidate>, Diagnostic> {
+        let systems = &self.systems.clone();
         files.sort();
         let (mut found, mut total_bytes) = (Vec::new(), 0);
         for (path, size) in files {
-            let bytes = if recognise::has_other_extension(&path) {
+            let bytes = if recognise::has_other_extension(systems, &path) {
                 Err(recognise::UNRELATED.to_string())
             } else if path.contains(char::is_control) {
                 Err("the path contains a control character".to_string())
@@ -285,11 +295,12 @@ impl Discovery {
         bytes: Result<&[u8], &String>,
         is_given: bool,
     ) -> Result<Option<Candidate>, Diagnostic> {
-        let is_needed = recognise::by_name(path).is_some();
+        let systems = &self.systems.clone();
+        let is_needed = recognise::by_name(systems, path).is_some();
         let reason = match bytes {
             Err(reason) if is_needed && reason == BROKEN_LINK => {
                 self.notes.push(format!("{path}: skipped, because it is {reason}"));
-                self.unassessed.push(crate::unassessed::service(
+                self.unassessed.push(crate::inventory::unassessed::service(
                     &format!("file {path}"),
                     path,
                     None,
@@ -298,7 +309,7 @@ impl Discovery {
             }
             Err(reason) if is_needed => return Err(Diagnostic::of_file(path, reason)),
             Err(reason) => reason.clone(),
-            Ok(_) if !is_given && recognise::has_other_extension(path) => {
+            Ok(_) if !is_given && recognise::has_other_extension(systems, path) => {
                 recognise::UNRELATED.into()
             }
             Ok(bytes) if is_given && is_scenario(path, bytes) => "a scenario".into(),
@@ -309,7 +320,7 @@ impl Discovery {
                 Ok(()) => {
                     let text = text::lossy(bytes);
                     self.examine_container(path, bytes, &text, is_given);
-                    match recognise::kind(path, &text, is_given) {
+                    match recognise::kind(systems, path, &text, is_given) {
                         Ok(flag) => {
                             return Ok(Some(Candidate { path: path.into(), flag, text, is_given }));
                         }

@@ -9,40 +9,26 @@ use std::collections::BTreeSet;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 
 use super::Discovery;
-use super::recognise::{by_name, cluster_identity, inactive_reason, properties};
-use crate::cluster::SHARED_EDITS;
-use crate::copies::{FileCopy, Usage};
-use crate::display::file_name;
-use crate::flags::{
-    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, INVENTORY,
-    MY_CNF, PATRONI_YML, REGIONSERVERS, WORKERS,
-};
-use crate::host_files::{is_loopback, read_workers};
-use crate::inputs::FileFlag;
-use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
-use crate::{templates, text};
-
-/// Kinds of which a cluster has several different files.
-const COMBINED: [FileFlag; 11] = [
-    INVENTORY,
-    CLUSTER_EXPORT,
-    ENV_FILE,
-    HOSTS,
-    IMPALA_FLAGS,
-    MY_CNF,
-    PATRONI_YML,
-    crate::kafka::SERVER,
-    ETCD_CONF,
-    KUBE_FLAGS,
-    crate::elasticsearch::NODE_FILE,
-];
+use super::copies::{FileCopy, Usage};
+use super::recognise::{by_name, inactive_reason};
+use crate::formats::host_files::{is_loopback, read_workers};
+use crate::formats::{templates, text};
+use crate::importer::Systems;
+use crate::importer::display::file_name;
+use crate::importer::inputs::FileFlag;
+use crate::systems::hadoop::flags::{CORE_SITE, HDFS_SITE, REGIONSERVERS, WORKERS};
+use crate::systems::hadoop::recognise::{cluster_identity, properties};
+use crate::systems::hdfs::SHARED_EDITS;
+use crate::systems::hive::HIVE_SITE;
+use crate::systems::impala::IMPALA_FLAGS;
+use crate::systems::rdbms::{MY_CNF, PATRONI_YML};
 
 /// A recognised file.
 #[derive(Clone)]
-pub(super) struct Candidate {
-    pub(super) path: String,
-    pub(super) flag: FileFlag,
-    pub(super) text: String,
+pub(crate) struct Candidate {
+    pub(crate) path: String,
+    pub(crate) flag: FileFlag,
+    pub(crate) text: String,
     /// The user named this file rather than its folder.
     pub(super) is_given: bool,
 }
@@ -54,8 +40,8 @@ impl Candidate {
 }
 
 /// The folder with the servers' `hdfs-site.xml`, whose other files are preferred.
-pub(super) fn main_folder(files: &[Candidate]) -> Option<&str> {
-    let sites = files.iter().filter(|file| by_name(&file.path) == Some(HDFS_SITE));
+pub(super) fn main_folder<'a>(systems: &Systems, files: &'a [Candidate]) -> Option<&'a str> {
+    let sites = files.iter().filter(|file| by_name(systems, &file.path) == Some(HDFS_SITE));
     let rank = |file: &&Candidate| {
         let lacks = |key| !file.text.contains(key);
         (
@@ -104,31 +90,30 @@ impl Discovery {
         all: &'a [Candidate],
         flagged: &[&'a str],
     ) -> Result<Vec<&'a str>, Diagnostic> {
+        let systems = &self.systems.clone();
         let mut files = Vec::from_iter(
             all.iter().filter(|it| it.flag == flag && !flagged.contains(&&*it.path)),
         );
         // A shell pattern also names backups.
-        let has_active = files.iter().any(|file| inactive_reason(&file.path).is_none());
+        let has_active = files.iter().any(|file| inactive_reason(systems, &file.path).is_none());
         let is_kept = |file: &Candidate| {
             file.is_given
                 && !has_active
-                && all
-                    .iter()
-                    .all(|other| by_name(&other.path).is_none() || other.folder() != file.folder())
+                && all.iter().all(|other| {
+                    by_name(systems, &other.path).is_none() || other.folder() != file.folder()
+                })
         };
         self.drop_if(&mut files, |file| {
-            inactive_reason(&file.path).filter(|_| !is_kept(file)).map(String::from)
+            inactive_reason(systems, &file.path).filter(|_| !is_kept(file)).map(String::from)
         });
         self.drop_if(&mut files, |file| {
-            let mut servers = all.iter().filter(|other| other.flag == crate::kafka::SERVER);
-            let is_unused = crate::kafka::is_zookeeper_sample(&file.path, &file.text)
-                && servers.any(|server| crate::kafka::names_quorum(&server.text));
-            is_unused.then(|| "Kafka's standalone sample; the brokers name their quorum".into())
+            systems.iter().find_map(|system| (system.dismiss)(file, all)).map(String::from)
         });
         let given = files.extract_if(.., |file| file.is_given).map(|file| file.path.as_str());
         let given = Vec::from_iter(given.chain(flagged.iter().copied()));
-        if !COMBINED.contains(&flag) {
-            match given.iter().find(|path| !flag.is_repeatable || by_name(path).is_some()) {
+        if !systems.file(flag).is_some_and(|kind| kind.is_combined) {
+            match given.iter().find(|path| !flag.is_repeatable || by_name(systems, path).is_some())
+            {
                 Some(path) => self.drop_if(&mut files, |_| Some(format!("{path} is used instead"))),
                 None => self.drop_other_copies(&mut files, all)?,
             }
@@ -152,9 +137,10 @@ impl Discovery {
         if files.len() < 2 {
             return Ok(());
         }
-        let main_folder = main_folder(all);
+        let systems = &self.systems.clone();
+        let main_folder = main_folder(systems, all);
         let identity = |file: &Candidate| cluster_identity(file.flag, &file.text);
-        let is_standard = |file: &Candidate| by_name(&file.path).is_some();
+        let is_standard = |file: &Candidate| by_name(systems, &file.path).is_some();
         let rank = |file: &&Candidate| {
             let is_client = file.flag == HIVE_SITE && !file.text.contains("ConnectionURL");
             let is_elsewhere = Some(file.folder()) != main_folder;
@@ -210,7 +196,8 @@ impl Discovery {
     /// These files are all read, but where they disagree, only one is simulated. Each host's file
     /// therefore gets a turn to take precedence.
     fn add_reordered_copies(&mut self, flag: FileFlag, all: &[Candidate]) {
-        let is_active = |file: &&Candidate| inactive_reason(&file.path).is_none();
+        let systems = &self.systems.clone();
+        let is_active = |file: &&Candidate| inactive_reason(systems, &file.path).is_none();
         let files = Vec::from_iter(all.iter().filter(|file| file.flag == flag).filter(is_active));
         for file in &files {
             let is_rival = |other: &&Candidate| {

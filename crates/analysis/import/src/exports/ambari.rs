@@ -7,12 +7,12 @@ use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::syntax::tree::Node;
 
 use super::{Export, Settings, ambari_components};
-use crate::cluster::sanitize_name;
-use crate::datanodes::{DATANODES_MAX, too_many};
-use crate::display::name_list;
-use crate::host_files::HostRow;
-use crate::json::{items, text};
-use crate::templates;
+use crate::formats::host_files::HostRow;
+use crate::formats::json::{items, text};
+use crate::formats::templates;
+use crate::importer::cluster::sanitize_name;
+use crate::importer::display::name_list;
+use crate::systems::hdfs::datanodes::{DATANODES_MAX, too_many};
 
 const TOKEN: &str = "%HOSTGROUP::";
 const KAFKA: &str = "kafka-broker";

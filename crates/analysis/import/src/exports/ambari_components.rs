@@ -3,20 +3,22 @@
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
 use super::ambari::HostGroup;
-use super::{Export, Settings, addresses};
-use crate::cluster::{JOURNALNODE, NAMENODE, RPC, ZOOKEEPER, list};
-use crate::datanodes::DATANODE;
-use crate::ensembles::QUORUM;
-use crate::hive::METASTORE;
+use super::{BROKERS_MAX, Export, ExportedBroker, Settings, addresses};
+use crate::formats::json::{items, text};
+use crate::host_and_port;
+use crate::importer::cluster::list;
 use crate::inventory::Installed;
-use crate::json::{items, text};
-use crate::kafka::{BROKERS_MAX, ExportedBroker};
-use crate::unassessed::name_of_type;
-use crate::yarn::NODE_MANAGER;
-use crate::{hiveserver2, host_and_port};
+use crate::inventory::unassessed::name_of_type;
+use crate::systems::hdfs::datanodes::DATANODE;
+use crate::systems::hdfs::{JOURNALNODE, NAMENODE, RPC};
+use crate::systems::hive::hiveserver2;
+use crate::systems::hive::metastore::METASTORE;
+use crate::systems::zookeeper::ZOOKEEPER;
+use crate::systems::zookeeper::ensembles::QUORUM;
 
 type Hosts = Vec<(String, SourcePos)>;
 
+const NODE_MANAGER: &str = "nodemanager";
 /// The imported components whose number depends on the size of their groups, with their roles.
 const SCALED: [(&str, &str); 9] = [
     ("DATANODE", DATANODE),

@@ -8,15 +8,16 @@ use hadr_scenario::vocabulary::Vocabulary;
 
 use super::cloudera_roles::{Role, Service};
 use super::{Export, Settings};
-use crate::cluster::{RPC, SHARED_EDITS};
-use crate::display::name_list;
-use crate::ensembles::QUORUM;
-use crate::host_files::HostRow;
-use crate::json::{items, text};
-use crate::options::{Line, read_flags};
-use crate::stack::{CATALOGD, IMPALAD, STATESTORED};
-use crate::unassessed::name_of_type;
-use crate::xml;
+use crate::formats::host_files::HostRow;
+use crate::formats::json::{items, text};
+use crate::formats::lines::Line;
+use crate::formats::options::read_flags;
+use crate::formats::xml;
+use crate::importer::display::name_list;
+use crate::inventory::unassessed::name_of_type;
+use crate::systems::hadoop::stack::{CATALOGD, IMPALAD, STATESTORED};
+use crate::systems::hdfs::{RPC, SHARED_EDITS};
+use crate::systems::zookeeper::ensembles::QUORUM;
 
 /// Most parameters are a modelled key with `_` for its punctuation. These are the other ones that
 /// the models or the check rules need.
@@ -183,7 +184,11 @@ impl Generator<'_> {
                     valves.extend(lines.into_iter().map(|it| Line { place: line.place, ..it }));
                 } else {
                     // The value is dropped here, because many of these are passwords.
-                    self.export.others.set(&line.key, crate::secrets::REDACTED, line.place);
+                    self.export.others.set(
+                        &line.key,
+                        crate::importer::secrets::REDACTED,
+                        line.place,
+                    );
                 }
             }
         }
@@ -385,7 +390,11 @@ fn safety_valve(
     let is_site = name.ends_with("_config") && !is_other || name == "core_site";
     Ok(match family {
         "zookeeper" if is_site => Some(
-            crate::properties::split_duplicates(crate::properties::read(place.source, value)?).0,
+            crate::formats::properties::split_duplicates(crate::formats::properties::read(
+                place.source,
+                value,
+            )?)
+            .0,
         ),
         "impala" if name.ends_with("_cmd_args") => Some(read_flags(place.source, value)?),
         "hadoop" | "hive" | "hbase" if is_site && value.contains("<property") => {

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 
-use crate::datanodes::{DATANODES_MAX, too_many};
-use crate::json::{items, text};
-use crate::options::Line;
+use crate::formats::json::{items, text};
+use crate::formats::lines::Line;
+use crate::systems::hdfs::datanodes::{DATANODES_MAX, too_many};
 
 /// A daemon on a host.
 pub(super) struct Role<'a> {

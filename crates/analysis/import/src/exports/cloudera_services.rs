@@ -4,15 +4,17 @@ use hadr_hms::service_keys::DISCOVERY;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 
-use super::Settings;
 use super::cloudera::{Generator, connect_string};
 use super::cloudera_roles::{Role, Service};
-use crate::hiveserver2::BIND_HOST;
+use super::{BROKERS_MAX, ExportedBroker, Settings};
+use crate::formats::json::text;
 use crate::host_and_port;
-use crate::json::text;
-use crate::kafka::{BROKERS_MAX, ExportedBroker};
-use crate::secrets::REDACTED;
-use crate::yarn::ZOOKEEPER_STORE;
+use crate::importer::secrets::REDACTED;
+use crate::systems::hive::hiveserver2::BIND_HOST;
+
+/// The state store that Cloudera Manager gives the ResourceManagers.
+const ZOOKEEPER_STORE: &str =
+    "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore";
 
 /// The Kafka parameters that only the importer or the check rules read.
 const KAFKA_KEYS: [&str; 6] = [
@@ -162,7 +164,7 @@ impl Generator<'_> {
         if let Some(valve) = broker.get(VALVE) {
             // The lines of a PEM block without continuations would be listed as keys.
             let text = valve.value.split("-----BEGIN").next().unwrap_or_default();
-            for line in crate::properties::effective(valve.place.source, text) {
+            for line in crate::formats::properties::effective(valve.place.source, text) {
                 file.set(&line.key, &line.value, valve.place);
             }
         }

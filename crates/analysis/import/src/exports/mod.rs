@@ -14,15 +14,15 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 use hadr_scenario::vocabulary::Vocabulary;
 
-use crate::coverage::Manager;
-use crate::datanodes::TOPOLOGY_SCRIPT;
-use crate::host_files::HostRow;
-use crate::importer::SourceFile;
+use crate::formats::host_files::HostRow;
+use crate::formats::json;
+use crate::formats::lines::Line;
+use crate::formats::xml::Property;
+use crate::importer::draft::SourceFile;
 use crate::inventory::Installed;
-use crate::kafka::{BROKERS_MAX, ExportedBroker};
-use crate::options::Line;
-use crate::xml::Property;
-use crate::{hiveserver2, json};
+use crate::inventory::coverage::Manager;
+use crate::systems::hdfs::datanodes::TOPOLOGY_SCRIPT;
+use crate::systems::hive::hiveserver2;
 
 /// The settings of one generated file.
 #[derive(Default)]
@@ -169,4 +169,14 @@ pub(crate) fn read(
 /// Formats a list such as `a:2181,b:2181`.
 fn addresses(hosts: &[(String, SourcePos)], scheme: &str, port: &str) -> String {
     Vec::from_iter(hosts.iter().map(|(host, _)| format!("{scheme}{host}:{port}"))).join(",")
+}
+
+/// More would not change a failover.
+pub(crate) const BROKERS_MAX: usize = 100;
+
+pub(crate) struct ExportedBroker {
+    pub(crate) host: String,
+    pub(crate) place: SourcePos,
+    /// Its `server.properties`.
+    pub(crate) lines: Vec<Line>,
 }

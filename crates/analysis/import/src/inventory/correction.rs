@@ -6,9 +6,9 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::{Entry, Node, Value, read_toml};
 use hadr_scenario::vocabulary::Vocabulary;
 
-use crate::datanodes::{DATANODE, DATANODES_MAX};
-use crate::host_files::HostRow;
-use crate::hosts::NAMES_MAX;
+use super::hosts::NAMES_MAX;
+use crate::formats::host_files::HostRow;
+use crate::systems::hdfs::datanodes::{DATANODE, DATANODES_MAX};
 
 /// The name under which a folder's inventory file is found.
 pub(crate) const FILE_NAME: &str = "hadr-inventory.toml";

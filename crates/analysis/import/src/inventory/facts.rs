@@ -4,7 +4,7 @@ use hadr_scenario::syntax::diagnostic::SourcePos;
 
 use super::gaps::Gap;
 use super::{Basis, StandIn};
-use crate::cluster::ImportedProcess;
+use crate::importer::cluster::ImportedProcess;
 
 /// A process of the scenario. Its private fields let only this module's functions make one, so
 /// each has a source line or is assumed.

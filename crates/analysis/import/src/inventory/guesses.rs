@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_scenario::SourceSpan;
 use hadr_scenario::reader::raw_settings::RawSetting;
 
+use super::coverage::{ASSUMED_SERVER, AssumedServers, EPHEMERAL_STORAGE, SET_BY_SCRIPT, STAND_IN};
 use super::{Basis, Facts, Guess, Inventory, Location, SimulatedServer, StandIn};
 use crate::Inputs;
-use crate::cluster::NAMENODE;
-use crate::coverage::{ASSUMED_SERVER, AssumedServers, EPHEMERAL_STORAGE, SET_BY_SCRIPT, STAND_IN};
-use crate::datanodes::DATANODE;
-use crate::importer::Draft;
+use crate::importer::draft::Draft;
+use crate::systems::hdfs::NAMENODE;
+use crate::systems::hdfs::datanodes::DATANODE;
 
 /// A longer list is suggested as a number.
 const LISTED_MAX: usize = 5;

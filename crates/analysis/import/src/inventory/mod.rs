@@ -4,10 +4,13 @@
 //! Only [`reconcile`] assumes a server. It accounts for every fact, and returns the [`Inventory`].
 
 mod correction;
+pub(crate) mod coverage;
 mod facts;
 pub(crate) mod gaps;
-mod guesses;
-mod reconcile;
+pub(crate) mod guesses;
+pub(crate) mod hosts;
+pub(crate) mod reconcile;
+pub(crate) mod unassessed;
 mod unstarted;
 
 use std::fmt;

@@ -7,29 +7,22 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
 use super::correction::{Correction, RoleLine};
 use super::facts::{Facts, Installed, LockStore, Need, Reference, Server};
-use super::gaps::{self, Hosts};
-use super::unstarted::{self, Unstarted};
-use super::{Basis, Contradiction, Fact, Fate, Inventory, Location, SimulatedServer, StandIn};
-use crate::cluster::{ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
+use super::gaps::Hosts;
+use super::unstarted::Unstarted;
+use super::{
+    Basis, Contradiction, Fact, Fate, Inventory, Location, SimulatedServer, StandIn, gaps,
+    unstarted,
+};
 use crate::containers::Container;
-use crate::datanodes::DATANODE;
-use crate::hive::DATABASE;
-use crate::importer::Draft;
-use crate::options::Line;
+use crate::formats::lines::Line;
+use crate::importer::cluster::{ImportedProcess, sanitize_name};
+use crate::importer::draft::Draft;
 use crate::same_host;
+use crate::systems::hive::metastore::DATABASE;
+use crate::systems::zookeeper::ZOOKEEPER;
 
 /// More daemons beside another role would not change a failover.
 const BESIDE_MAX: usize = 12;
-/// The roles that a further server can join without a change of the settings, and a role that each
-/// needs.
-const OPEN_ROLES: [(&str, &str); 6] = [
-    (DATANODE, NAMENODE),
-    ("nodemanager", "resourcemanager"),
-    ("hbase-master", "hbase-regionserver"),
-    ("hbase-regionserver", "hbase-master"),
-    ("hiveserver2", "metastore"),
-    ("impalad", "catalogd"),
-];
 
 /// Completes the draft's servers, and accounts for every fact.
 pub(crate) fn reconcile(draft: &mut Draft<'_>) -> Result<Inventory, SpannedError> {
@@ -191,7 +184,11 @@ impl Ledger<'_, '_> {
         let first = self.of_role(role).next().map(|(_, server)| &server.group);
         let group = first.or(first_need.map(|need| &need.group)).cloned().flatten();
         let is_own = |server: &Server| server.role == role && server.group == group;
-        let is_open = OPEN_ROLES.iter().any(|it| it.0 == role && self.facts.expects(it.1));
+        let is_open = self
+            .draft
+            .systems
+            .all(|system| system.open_roles)
+            .any(|(open, needed)| *open == role && self.facts.expects(needed));
         if !self.facts.expects(role) && !is_open {
             let message = format!("the other files describe no system with the role {role}");
             return Err(SpannedError::at(place, message)

@@ -8,18 +8,9 @@ use std::collections::BTreeMap;
 use hadr_scenario::syntax::diagnostic::SourcePos;
 
 use super::{Basis, Facts, Location};
-use crate::cluster::NAMENODE;
 use crate::containers::Container;
-use crate::datanodes::DATANODE;
-use crate::importer::Draft;
+use crate::importer::draft::Draft;
 use crate::same_host;
-
-/// The roles of which a cluster works with any number, and the role that each reports to.
-const WORKERS: [(&str, &str); 3] = [
-    (DATANODE, NAMENODE),
-    ("nodemanager", "resourcemanager"),
-    ("hbase-regionserver", "hbase-master"),
-];
 
 pub(super) struct Unstarted {
     pub(super) role: &'static str,
@@ -49,7 +40,8 @@ pub(super) fn find(facts: &Facts, draft: &Draft<'_>) -> Vec<Unstarted> {
             continue;
         }
         let peers = Vec::from_iter(servers.iter().filter_map(|(.., container)| *container));
-        let master = WORKERS.iter().find(|(worker, _)| *worker == role).map(|(_, master)| master);
+        let mut workers = draft.systems.all(|system| system.workers);
+        let master = workers.find(|(worker, _)| *worker == role).map(|(_, master)| master);
         let has_masters = master
             .and_then(|master| roles.get(master))
             .is_some_and(|masters| masters.iter().all(|(.., container)| container.is_some()));

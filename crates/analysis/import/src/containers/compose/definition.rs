@@ -10,10 +10,10 @@ use crate::containers::document::Node;
 use crate::containers::loader::{Text, normalise};
 use crate::containers::origins::Place;
 use crate::containers::service::{
-    CONFIGURATION_FILES, Platform, Service, Value, plain_name, replica_count, split_words,
+    Platform, Service, Value, plain_name, replica_count, split_words,
 };
 use crate::containers::settings::check_count;
-use crate::display::file_name;
+use crate::importer::display::file_name;
 
 const COPY_FILE: &str = "copy it there, and name it by a path relative to the Compose file";
 
@@ -250,7 +250,7 @@ impl Definition<'_> {
     ) -> Result<(), Diagnostic> {
         let (loader, name) = (self.interpolator.loader, file_name(target.trim_end_matches('/')));
         service.mounts.push(normalise(&resolve_path(&place.file, source)));
-        if CONFIGURATION_FILES.contains(&name) {
+        if loader.is_configuration(name) {
             let missing = || place.error(format!("cannot read the mounted {name}"), COPY_FILE);
             service
                 .files
@@ -258,7 +258,7 @@ impl Definition<'_> {
             return Ok(());
         }
         let known = service.files.len();
-        for name in CONFIGURATION_FILES {
+        for name in loader.systems.mounted_files() {
             let file = loader.read(&format!("{source}/{name}"), place)?;
             service.files.extend(file.map(|file| (name.to_string(), file)));
         }

@@ -10,7 +10,7 @@ use crate::containers::loader::{Loader, Text};
 use crate::containers::origins::Place;
 use crate::containers::service::Value;
 use crate::containers::settings::check_count;
-use crate::secrets::is_secret_variable;
+use crate::importer::secrets::is_secret_variable;
 
 const NESTING_MAX: usize = 16;
 

@@ -16,7 +16,7 @@ use super::output::LIST_WIDTH;
 use super::recognise::parse_rendered;
 use super::service::{Platform, Service, plain_name};
 use super::{ContainerFile, Expansion};
-use crate::display::{file_name, name_list};
+use crate::importer::display::{file_name, name_list};
 
 /// What Compose reads if it is given no file, in order of preference.
 const DEFAULT_NAMES: [&str; 4] =

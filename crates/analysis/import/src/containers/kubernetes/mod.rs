@@ -13,10 +13,11 @@ use super::service::{Platform, Service, Value, plain_name};
 use super::settings::check_count;
 use super::spelling::{Form, Target};
 use super::{Expansion, UnusedConfigMap};
+use crate::importer::Systems;
 
 const WORKLOADS: [&str; 3] = ["StatefulSet", "Deployment", "DaemonSet"];
 /// Resources that run nothing. Only their kinds are listed when they are left out.
-const AUXILIARY: [&str; 18] = [
+const AUXILIARY: [&str; 17] = [
     "Secret",
     "Namespace",
     "ServiceAccount",
@@ -34,33 +35,43 @@ const AUXILIARY: [&str; 18] = [
     "ServiceMonitor",
     "PodMonitor",
     "CustomResourceDefinition",
-    "KafkaUser",
 ];
 
 #[derive(Clone, Copy)]
-pub(super) struct Resource<'a> {
-    pub(super) kind: &'a str,
-    pub(super) name: &'a str,
+pub(crate) struct Resource<'a> {
+    pub(crate) kind: &'a str,
+    pub(crate) name: &'a str,
     /// Empty if the manifest leaves it to the command line.
-    pub(super) namespace: &'a str,
-    pub(super) node: &'a Node,
+    pub(crate) namespace: &'a str,
+    pub(crate) node: &'a Node,
 }
 
 impl Resource<'_> {
-    pub(super) fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         format!("{} {}", plain_name(self.kind), plain_name(self.name))
     }
 
-    pub(super) fn is_beside(&self, other: &Resource<'_>) -> bool {
+    pub(crate) fn is_beside(&self, other: &Resource<'_>) -> bool {
         self.namespace == other.namespace || self.namespace.is_empty() || other.namespace.is_empty()
     }
 }
 
+/// Derives a system's files from the custom resources of its Kubernetes operator.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Operator {
+    /// The start of the kinds that it reads.
+    pub(crate) kind_prefix: &'static str,
+    /// Its kinds that run nothing.
+    pub(crate) auxiliary_kinds: &'static [&'static str],
+    /// It is given the name of the cluster that the user selected.
+    pub(crate) add: fn(&Resources<'_>, Option<&str>, &mut Output<'_>) -> Result<(), Diagnostic>,
+}
+
 /// The resources of each kind, in the order of the files.
-pub(super) struct Resources<'a>(BTreeMap<&'a str, Vec<Resource<'a>>>);
+pub(crate) struct Resources<'a>(BTreeMap<&'a str, Vec<Resource<'a>>>);
 
 impl<'a> Resources<'a> {
-    pub(super) fn of(roots: &'a [Node]) -> Result<Resources<'a>, Diagnostic> {
+    pub(crate) fn of(roots: &'a [Node], systems: &Systems) -> Result<Resources<'a>, Diagnostic> {
         let (mut kinds, mut places) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
         let mut pending = Vec::from_iter(roots.iter().rev().map(|root| (root, "")));
         while let Some((node, implied)) = pending.pop() {
@@ -72,8 +83,9 @@ impl<'a> Resources<'a> {
             }
             let [name, namespace] = ["name", "namespace"].map(|it| node.text_at(&["metadata", it]));
             let resource = Resource { kind, name, namespace, node };
-            let is_read =
-                WORKLOADS.contains(&kind) || kind == "ConfigMap" || kind.starts_with("Kafka");
+            let is_read = WORKLOADS.contains(&kind)
+                || kind == "ConfigMap"
+                || systems.operators().any(|operator| kind.starts_with(operator.kind_prefix));
             if let Some(first) =
                 places.insert((kind, namespace, name), &node.place).filter(|_| is_read)
             {
@@ -92,12 +104,12 @@ impl<'a> Resources<'a> {
         Ok(Resources(kinds))
     }
 
-    pub(super) fn of_kind(&self, kind: &str) -> &[Resource<'a>] {
+    pub(crate) fn of_kind(&self, kind: &str) -> &[Resource<'a>] {
         self.0.get(kind).map_or(&[], Vec::as_slice)
     }
 
     /// The containers of all workloads, and the variables of each ConfigMap.
-    pub(super) fn services(
+    pub(crate) fn services(
         &self,
         loader: &Loader<'_>,
         expansion: &mut Expansion,
@@ -124,7 +136,7 @@ impl<'a> Resources<'a> {
     }
 
     /// Adds each entry as a file, unless one of the `imported` services already uses it.
-    pub(super) fn add_config_maps(
+    pub(crate) fn add_config_maps(
         &self,
         imported: &[&Service],
         output: &mut Output<'_>,
@@ -163,12 +175,15 @@ impl<'a> Resources<'a> {
     }
 
     /// Lists the resources that nothing has read.
-    pub(super) fn name_others(&self, output: &mut Output<'_>) {
+    pub(crate) fn name_others(&self, output: &mut Output<'_>) {
         let is_read = |kind| WORKLOADS.contains(kind) || ["ConfigMap", "Service"].contains(kind);
 
         for resource in self.0.iter().filter(|(kind, _)| !is_read(kind)).flat_map(|(_, all)| all) {
             let (label, place) = (resource.label(), resource.node.place.clone());
-            if AUXILIARY.contains(&resource.kind) {
+            let is_listed = |operator: Operator| operator.auxiliary_kinds.contains(&resource.kind);
+            if AUXILIARY.contains(&resource.kind)
+                || output.loader.systems.operators().any(is_listed)
+            {
                 output.remark(&place, "resources of these kinds are not read", resource.kind);
             } else if !output.handled.contains(&(label.clone(), place.clone())) {
                 output.expansion.left_out.push((place, label));

@@ -10,11 +10,11 @@ use super::{Resource, Resources};
 use crate::containers::document::Node;
 use crate::containers::loader::{Loader, Text};
 use crate::containers::service::{
-    CONFIGURATION_FILES, POD_INDEX, POD_NAME, Platform, Service, Value, plain_name, replica_count,
+    POD_INDEX, POD_NAME, Platform, Service, Value, plain_name, replica_count,
 };
 use crate::containers::settings::check_count;
-use crate::display::file_name;
-use crate::secrets::is_secret_variable;
+use crate::importer::display::file_name;
+use crate::importer::secrets::is_secret_variable;
 
 struct Pod<'a> {
     workload: &'a Resource<'a>,
@@ -213,7 +213,7 @@ impl Pod<'_> {
                 service.has_init_container |= !is_own;
                 self.mount_entries(reference, mount, service)?;
             }
-            let is_file = CONFIGURATION_FILES.contains(&file_name(path));
+            let is_file = self.loader.is_configuration(file_name(path));
             if is_file && volume.get("secret").is_some() {
                 let message = "this file is in a Secret, which hadr does not read";
                 service.fail(mount.place.error(message, "pass a copy of the file instead"));
@@ -230,7 +230,7 @@ impl Pod<'_> {
     ) -> Result<(), Diagnostic> {
         let (only, target) =
             (mount.text_at(&["subPath"]), file_name(mount.text_at(&["mountPath"])));
-        let map = self.config_map(reference, service, CONFIGURATION_FILES.contains(&target));
+        let map = self.config_map(reference, service, self.loader.is_configuration(target));
         let items = reference.items_at(&["items"]);
         for (key, node) in map.into_iter().flat_map(|map| map.entries_at(&["data"])) {
             self.loader.charge(items.len(), &node.place)?;
@@ -238,7 +238,7 @@ impl Pod<'_> {
             let path = item.map_or(key, |item| item.text_at(&["path"]));
             let name = if only.is_empty() { file_name(path) } else { target };
             let is_mounted = (items.is_empty() || item.is_some()) && ["", path].contains(&only);
-            if is_mounted && CONFIGURATION_FILES.contains(&name) {
+            if is_mounted && self.loader.is_configuration(name) {
                 let text = node.text().unwrap_or_default();
                 self.loader.charge(text.len(), &node.place)?;
                 service.files.insert(name.to_string(), Rc::new(Text::of_node(node, text)));

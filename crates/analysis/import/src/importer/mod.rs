@@ -1,0 +1,202 @@
+//! What an importer is, and the machinery that all importers share.
+
+pub(crate) mod cluster;
+pub(crate) mod convert;
+pub(crate) mod display;
+pub(crate) mod draft;
+mod ignored;
+pub(crate) mod inputs;
+pub(crate) mod pasting;
+pub(crate) mod raw_settings;
+pub(crate) mod secrets;
+mod write;
+
+use std::rc::Rc;
+
+use cluster::Cluster;
+use draft::Draft;
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+use inputs::{FileFlag, HOSTS, INVENTORY};
+use pasting::PasteRule;
+
+use crate::containers::images::Images;
+use crate::containers::kubernetes::Operator;
+use crate::discover::recognise::Sample;
+use crate::discover::scripts::ScriptedDirectory;
+use crate::discover::select::Candidate;
+use crate::exports::Export;
+use crate::systems::hadoop::resources::Resources;
+
+/// Reads the configuration files of a system, and tells the shared code what is particular to it.
+#[derive(Clone, Copy, Debug)]
+pub struct Importer {
+    /// The kinds of file that it reads.
+    pub flags: &'static [FileFlag],
+    pub(crate) read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
+    /// Further importers, which have no flags of their own.
+    pub(crate) parts: &'static [Importer],
+    /// How its files are found, combined and changed.
+    pub(crate) files: &'static [FileKind],
+    /// The kind of a file without a standard name. Later importers are asked first.
+    pub(crate) recognise: fn(&Sample<'_>) -> Option<FileFlag>,
+    /// Why a file of any kind is not in use, given all files that were found.
+    pub(crate) dismiss: fn(&Candidate, &[Candidate]) -> Option<&'static str>,
+    /// Reads the settings that refer to Hadoop's, or that come from a cluster manager's export.
+    pub(crate) read_beside_hadoop: Option<ReadBesideHadoop>,
+    pub(crate) images: &'static [Images],
+    pub(crate) operator: Option<Operator>,
+    /// The kinds of custom resource that show a file to be a manifest, by their start.
+    pub(crate) manifest_kinds: &'static [&'static str],
+    /// The data directories that a script may set.
+    pub(crate) directories: &'static [ScriptedDirectory],
+    /// The roles that a further server can join without a change of the settings, and a role that
+    /// each needs.
+    pub(crate) open_roles: &'static [(&'static str, &'static str)],
+    /// The roles of which a cluster works with any number, and the role that each reports to.
+    pub(crate) workers: &'static [(&'static str, &'static str)],
+    /// Adds what depends on the final number of servers. It is called for every import.
+    pub(crate) complete: fn(&mut Draft<'_>),
+    /// The sections that are imported only if a server has the paired role.
+    pub(crate) optional_sections: &'static [(&'static str, &'static str)],
+    /// The key families that clients read, even if no server does.
+    pub(crate) client_families: &'static [&'static str],
+    /// The roles that exit when they lose their lease, and that systemd starts again.
+    pub(crate) restarted_roles: &'static [&'static str],
+    /// The load on a service, given its name and the role that it needs, if it is not the default.
+    pub(crate) load: fn(&str, &str, &Cluster) -> Option<Load>,
+}
+
+impl Importer {
+    /// Defines an importer. `read` is called if a file is given for any of `flags`.
+    pub const fn new(
+        flags: &'static [FileFlag],
+        read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
+    ) -> Importer {
+        Importer {
+            flags,
+            read,
+            parts: &[],
+            files: &[],
+            recognise: |_| None,
+            dismiss: |_, _| None,
+            read_beside_hadoop: None,
+            images: &[],
+            operator: None,
+            manifest_kinds: &[],
+            directories: &[],
+            open_roles: &[],
+            workers: &[],
+            complete: |_| {},
+            optional_sections: &[],
+            client_families: &[],
+            restarted_roles: &[],
+            load: |_, _, _| None,
+        }
+    }
+}
+
+/// Takes Hadoop's settings and the export. Returns `None` if they do not describe the system.
+pub(crate) type ReadBesideHadoop =
+    fn(&mut Draft<'_>, &Resources, &mut Export) -> Result<Option<Placement>, Diagnostic>;
+
+/// Adds a system to a draft that already has HDFS and ZooKeeper. It is given the workers' hosts.
+pub(crate) type Placement =
+    Box<dyn FnOnce(&mut Draft<'_>, &[(String, SourcePos)]) -> Result<(), SpannedError>>;
+
+/// The clients of one service in an imported scenario.
+#[derive(Clone, Copy)]
+pub(crate) enum Load {
+    Omitted,
+    Rate(&'static str),
+    Pace(&'static str),
+}
+
+/// What the shared code needs to know about the files of one flag.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct FileKind {
+    pub(crate) flag: FileFlag,
+    /// The name under which fragments for it are given. Empty if it has none.
+    pub(crate) standard_name: &'static str,
+    /// The file names that have this kind whatever the content, because a daemon would load them.
+    pub(crate) names: &'static [&'static str],
+    /// Whether a file with such a name has nothing to import, like those that a package installs.
+    pub(crate) is_idle: fn(&Sample<'_>) -> bool,
+    /// Whether a cluster has several different files of this kind, which are all read.
+    pub(crate) is_combined: bool,
+    /// Whether its reader takes Kubernetes manifests, and leaves out their Secrets.
+    pub(crate) reads_manifests: bool,
+    /// The starts of its keys that list servers. They show whether it describes the containers.
+    pub(crate) server_lists: &'static [&'static str],
+    pub(crate) paste: Option<PasteRule>,
+}
+
+impl FileKind {
+    /// A kind that is recognised by its content.
+    pub(crate) const fn new(flag: FileFlag, standard_name: &'static str) -> FileKind {
+        FileKind {
+            flag,
+            standard_name,
+            names: &[],
+            is_idle: |_| false,
+            is_combined: false,
+            reads_manifests: false,
+            server_lists: &[],
+            paste: None,
+        }
+    }
+
+    /// A kind that is also recognised by `names`, of which the first is the standard one.
+    pub(crate) const fn named(flag: FileFlag, names: &'static [&'static str]) -> FileKind {
+        FileKind { names, ..FileKind::new(flag, names[0]) }
+    }
+}
+
+const SHARED_FILES: &[FileKind] = &[
+    FileKind { is_combined: true, ..FileKind::named(INVENTORY, &[crate::inventory::FILE_NAME]) },
+    FileKind { is_combined: true, ..FileKind::named(HOSTS, &["topology.map"]) },
+];
+
+/// The importers of one import, in running order.
+#[derive(Clone, Default)]
+pub(crate) struct Systems(Rc<[Importer]>);
+
+impl Systems {
+    pub(crate) fn of(importers: &[Importer]) -> Systems {
+        let all =
+            importers.iter().flat_map(|importer| [importer].into_iter().chain(importer.parts));
+        Systems(all.copied().collect())
+    }
+
+    pub(crate) fn iter(&self) -> std::slice::Iter<'_, Importer> {
+        self.0.iter()
+    }
+
+    /// The rows that all importers have in one of their lists.
+    pub(crate) fn all<T: 'static>(
+        &self,
+        list: fn(&Importer) -> &'static [T],
+    ) -> impl Iterator<Item = &'static T> {
+        self.iter().flat_map(list)
+    }
+
+    pub(crate) fn files(&self) -> impl Iterator<Item = &'static FileKind> {
+        SHARED_FILES.iter().chain(self.all(|system| system.files))
+    }
+
+    pub(crate) fn file(&self, flag: FileFlag) -> Option<&'static FileKind> {
+        self.files().find(|kind| kind.flag == flag)
+    }
+
+    pub(crate) fn reads_manifests(&self, flag: FileFlag) -> bool {
+        self.file(flag).is_some_and(|kind| kind.reads_manifests)
+    }
+
+    /// The names of the mounted files that an image's daemon may read.
+    pub(crate) fn mounted_files(&self) -> impl Iterator<Item = &'static str> {
+        self.all(|system| system.images).flat_map(|images| images.mounted_files).copied()
+    }
+
+    pub(crate) fn operators(&self) -> impl Iterator<Item = Operator> {
+        self.iter().filter_map(|system| system.operator)
+    }
+}

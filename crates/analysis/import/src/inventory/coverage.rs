@@ -1,0 +1,73 @@
+//! What an import does not cover: services without a model, and servers that no file shows.
+
+use super::{Inventory, StandIn};
+
+/// The limits of an import. Its findings and figures say nothing about these parts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// Dependencies first, then by name.
+    pub unassessed: Vec<UnassessedService>,
+    /// By role.
+    pub assumed: Vec<AssumedServers>,
+    /// The hosts that run only assumed servers.
+    pub invented_hosts: Vec<String>,
+    /// Set if the files leave the placement to a container platform. For example,
+    /// `each pod has its own node`.
+    pub assumed_placement: Option<&'static str>,
+    /// The roles whose loss is not to be simulated, because no model moves their virtual IP.
+    pub behind_vip: Vec<&'static str>,
+    pub inventory: Inventory,
+    /// Set if a cluster manager generates the daemons' files.
+    pub manager: Option<Manager>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Manager {
+    Cloudera,
+    Ambari,
+}
+
+/// A service that the files mention and the scenario lacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct UnassessedService {
+    pub name: String,
+    /// Whether a simulated service calls it, so that its failure may be an outage.
+    pub is_dependency: bool,
+    /// Whether it is a container or a resource that may have nothing to do with the cluster.
+    pub is_container: bool,
+    /// The first file that shows it.
+    pub file: String,
+    /// `None` if only the file's name shows it.
+    pub line: Option<usize>,
+}
+
+/// The servers of one role whose number the files do not give.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AssumedServers {
+    pub role: &'static str,
+    /// The host of each server that the importer added.
+    pub hosts: Vec<String>,
+    /// All simulated servers of the role, including those that the files name.
+    pub total: usize,
+    /// Whether `total` is the fewest that the files allow. Otherwise there may be fewer.
+    pub is_minimum: bool,
+    pub stand_in: Option<StandIn>,
+}
+
+/// The key of a raw setting whose `only` and value are the role and host of an assumed server.
+pub const ASSUMED_SERVER: &str = "<assumed server>";
+/// Like [`ASSUMED_SERVER`], for a server of a system that the files do not describe.
+pub const STAND_IN: &str = "<stand-in>";
+
+/// The key of a raw setting whose `only` and value are the role and the label of a container whose
+/// data does not outlive it.
+pub const EPHEMERAL_STORAGE: &str = "<ephemeral storage>";
+
+/// The key of a raw setting whose value is a key that a script or a Dockerfile may set.
+pub const SET_BY_SCRIPT: &str = "<set by a script>";
+
+/// The key of a raw setting whose `only` is a role that may have more servers than were imported.
+pub const MINIMUM_COUNT: &str = "<minimum count>";
