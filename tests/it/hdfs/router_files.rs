@@ -39,13 +39,20 @@ fn imports_router_file_alone() {
 }
 
 #[test]
-fn ignores_and_locates_invalid_router_settings() {
+fn notes_the_settings_that_routers_accept_and_refuses_the_others() {
     let folder = Folder::new();
-    for setting in ["monitor.namenode=a.b;a.c", "rpc-address=r:x", "cache.ttl=x", "handler.count=0"]
-    {
+    for (setting, is_accepted) in [
+        ("monitor.namenode=a.b;a.c", true),
+        ("handler.count=0", true),
+        ("rpc-address=r:x", false),
+        ("cache.ttl=x", false),
+    ] {
         folder.file("r.xml", &site(&format!("dfs.federation.router.{setting}")));
         let (key, _) = setting.split_once('=').unwrap();
-        let note = format!("r.xml:2: ignoring dfs.federation.router.{key}");
-        folder.expect("import --hdfs-rbf-site r.xml", 0, &note);
+        let (status, text) = match is_accepted {
+            true => (0, format!("r.xml:2: ignoring dfs.federation.router.{key}")),
+            false => (2, format!("r.xml:2:1: dfs.federation.router.{key}: ")),
+        };
+        folder.expect("import --hdfs-rbf-site r.xml", status, &text);
     }
 }

@@ -17,7 +17,6 @@
 mod containers;
 mod discover;
 mod exports;
-mod fingerprint;
 mod formats;
 mod importer;
 mod inventory;
@@ -30,7 +29,6 @@ pub use discover::{
     ARCHIVE_SEPARATOR, BROKEN_LINK, ENTRIES_MAX, FolderReader, PathImport, SkippedFile,
     import_paths, is_scenario,
 };
-pub use fingerprint::fingerprint;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
@@ -175,4 +173,9 @@ pub fn same_host(one: &str, other: &str) -> bool {
     };
     let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
     short(&one, &other) || short(&other, &one)
+}
+
+// TEMP: src/cli/check.rs and report/src/assess/ci.rs use the text itself as the fingerprint.
+pub fn fingerprint(message: &str) -> String {
+    message.to_string()
 }

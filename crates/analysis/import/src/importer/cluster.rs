@@ -100,7 +100,7 @@ impl Cluster {
     }
 
     /// A note for each role with more servers than the limit. A list in one setting is refused at
-    /// that length, but separate files or containers are not: a release accepted them.
+    /// that length, but separate files or containers can reach it too.
     pub(crate) fn oversized_roles(&self) -> Vec<String> {
         let mut counts = BTreeMap::<&str, usize>::new();
         for (_, process) in self.facts.servers() {

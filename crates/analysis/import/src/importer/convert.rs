@@ -11,9 +11,7 @@ use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedE
 use hadr_scenario::syntax::plain_text::is_plain;
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::vocabulary::Vocabulary;
-use hadr_scenario::{
-    NEVER, SettingScope, negative_equivalent, normalize_hive_duration, upstream_equivalent,
-};
+use hadr_scenario::{NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent};
 
 use super::cluster::Cluster;
 use super::display::one_line;
@@ -261,7 +259,7 @@ impl Converter<'_> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
             let Some(found) = find(&keys.rows, name) else { continue };
             let is_number = found.key.is_span() || found.key.expected() == u64::EXPECTED;
-            if set.is_blank && is_number && !self.was_unused(keys, found.key) {
+            if set.is_blank && is_number {
                 let error = SpannedError::at(
                     set.place,
                     format!("{name}: expected a number, found only whitespace"),
@@ -438,16 +436,8 @@ impl Converter<'_> {
         Ok(false)
     }
 
-    /// Whether an earlier release listed the key as unused, and so accepted any value.
-    fn was_unused(&self, section: &ImportedSection, key: &dyn Key) -> bool {
-        // Hadoop's later sections take their keys from the same files as before, except YARN's.
-        let is_shared = section.family == "hadoop" && section.section != "yarn";
-        let scope = SettingScope::Section(if is_shared { "hdfs" } else { section.section });
-        scope.predates(&[key.name()], self.vocabulary)
-    }
-
-    /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset, and
-    /// for an invalid value that an earlier release accepted.
+    /// Validates a value, and translates it if the model spells it differently. Returns `None` for
+    /// an invalid boolean, which Hadoop treats as unset, and for a value that only upstream accepts.
     fn validate(
         &mut self,
         (section, key): (&ImportedSection, &dyn Key),
@@ -458,40 +448,36 @@ impl Converter<'_> {
             let message = format!("{} contains a control character or a CI command", key.name());
             return Err(SpannedError::at(place, message).hint("retype the setting as plain text"));
         }
-        match key.check(value) {
-            Ok(()) => Ok(Some(value.to_string())),
-            Err(_) if key.expected() == bool::EXPECTED => {
-                let note = format!("{name} is neither true nor false; using the default");
-                self.notes.push((place, note));
-                Ok(None)
-            }
-            Err(_) if self.was_unused(section, key) => {
-                let equivalent = upstream_equivalent(section.family, key, value);
-                let note = match &equivalent {
-                    Some(value) => format!("{name} is imported as {value}"),
-                    None => format!("ignoring {name}: this value is not modelled"),
-                };
-                self.notes.push((place, note));
-                Ok(equivalent)
-            }
-            Err(_) if value.contains("${") => {
-                let message = format!(
-                    "{}: the value refers to a variable that these files do not define",
-                    shortened(name)
-                );
-                let hint = "use a literal value; hadr does not substitute defaults or environment \
-                            variables";
-                Err(SpannedError::at(place, message).hint(hint))
-            }
-            Err(reason) => {
-                // Another setting, possibly a password, may have run into this one.
-                let is_mixed = value.contains(['=', ':', '\n'])
-                    || crate::importer::secrets::mentions_secret(value);
-                let reason = if is_mixed { format!("expected {}", key.expected()) } else { reason };
-                let message = format!("{}: {}", shortened(name), shortened(&reason));
-                Err(SpannedError::at(place, message).hint(key.meaning()))
-            }
+        let Err(reason) = key.check(value) else { return Ok(Some(value.to_string())) };
+        if key.expected() == bool::EXPECTED {
+            let note = format!("{name} is neither true nor false; using the default");
+            self.notes.push((place, note));
+            return Ok(None);
         }
+        let equivalent = upstream_equivalent(section.family, key, value);
+        if let Some(equivalent) = equivalent.filter(|_| key.upstream_takes(value)) {
+            self.notes.push((place, format!("{name} is imported as {equivalent}")));
+            return Ok(Some(equivalent));
+        }
+        if self.systems.iter().any(|system| (system.accepts)(key, value)) {
+            self.notes.push((place, format!("ignoring {name}: this value is not modelled")));
+            return Ok(None);
+        }
+        if value.contains("${") {
+            let message = format!(
+                "{}: the value refers to a variable that these files do not define",
+                shortened(name)
+            );
+            let hint = "use a literal value; hadr does not substitute defaults or environment \
+                            variables";
+            return Err(SpannedError::at(place, message).hint(hint));
+        }
+        // Another setting, possibly a password, may have run into this one.
+        let is_mixed =
+            value.contains(['=', ':', '\n']) || crate::importer::secrets::mentions_secret(value);
+        let reason = if is_mixed { format!("expected {}", key.expected()) } else { reason };
+        let message = format!("{}: {}", shortened(name), shortened(&reason));
+        Err(SpannedError::at(place, message).hint(key.meaning()))
     }
 }
 

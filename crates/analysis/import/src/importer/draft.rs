@@ -121,14 +121,14 @@ impl<'a> Draft<'a> {
         self.cluster.workload_roles.insert(role);
     }
 
-    /// Reports an assumption to the user. If it says "not modelled", the scenario also lists the
-    /// setting as only partly simulated.
+    /// Reports an assumption to the user.
     pub fn note(&mut self, at: SourcePos, note: &str) {
         self.notes.push((at, note.to_string()));
-        // Importers in other programs rely on the wording. Built-in ones use `note_unmodelled`.
-        if note.contains("not modelled") {
-            self.cluster.partly_modelled.push(at);
-        }
+    }
+
+    /// Like [`Draft::note`], and lists the setting in the scenario as only partly simulated.
+    pub fn note_unmodelled(&mut self, at: SourcePos, note: &str) {
+        self.cluster.note_unmodelled(at, note);
     }
 
     /// Resolves the position of an error to its file, line and column.

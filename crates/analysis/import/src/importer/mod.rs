@@ -15,6 +15,7 @@ use std::rc::Rc;
 
 use cluster::Cluster;
 use draft::Draft;
+use hadr_core::engine::config::Key;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use inputs::{FileFlag, HOSTS, INVENTORY};
 use pasting::PasteRule;
@@ -56,6 +57,9 @@ pub struct Importer {
     pub(crate) workers: &'static [(&'static str, &'static str)],
     /// Adds what depends on the final number of servers. It is called for every import.
     pub(crate) complete: fn(&mut Draft<'_>),
+    /// Whether upstream accepts a value that the model's key rejects. Such a value is left out with
+    /// a note, and any other that the key rejects is an error.
+    pub(crate) accepts: fn(&dyn Key, &str) -> bool,
     /// The sections that are imported only if a server has the paired role.
     pub(crate) optional_sections: &'static [(&'static str, &'static str)],
     /// The key families that clients read, even if no server does.
@@ -87,6 +91,7 @@ impl Importer {
             open_roles: &[],
             workers: &[],
             complete: |_| {},
+            accepts: |_, _| false,
             optional_sections: &[],
             client_families: &[],
             restarted_roles: &[],

@@ -15,6 +15,7 @@ mod roles;
 pub(crate) mod security;
 mod site_file;
 pub(crate) mod stack;
+mod values;
 pub(crate) mod variables;
 
 use flags::{
@@ -56,6 +57,7 @@ pub(super) const IMPORTER: Importer = Importer {
     open_roles: &[(DATANODE, NAMENODE), ("hiveserver2", "metastore"), ("impalad", "catalogd")],
     workers: &[(DATANODE, NAMENODE)],
     complete: security::prepare,
+    accepts: values::accepts,
     client_families: &["hive"],
     load,
     ..Importer::new(FLAGS, read)
@@ -150,7 +152,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     cluster.has_zoo_cfg = !zoo.is_empty();
     cluster.zoo_cfg_start = zoo.iter().map(|line| line.place).min().unwrap_or_default();
     if stack.is_empty() && !has_others || has_hadoop || cluster.has_zoo_cfg {
-        let routers = crate::systems::hdfs::routers::Routers::find(&mut keys);
+        let routers = crate::systems::hdfs::routers::Routers::find(&mut keys)?;
         let hdfs = if has_hadoop { &mut keys } else { &mut Default::default() };
         cluster = derive(cluster, hdfs, servers, table)?;
         if let Some(routers) = routers {

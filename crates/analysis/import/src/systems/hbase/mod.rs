@@ -38,10 +38,18 @@ pub(crate) const IMPORTER: Importer = Importer {
     read_beside_hadoop: Some(read),
     open_roles: &[(MASTER, REGION_SERVER), (REGION_SERVER, MASTER)],
     workers: &[(REGION_SERVER, MASTER)],
+    accepts,
     complete: topology::add_regions,
     load: |service, _, _| (service == "hbase-admin").then_some(Load::Pace("1s")),
     ..Importer::new(&[], |_| Ok(()))
 };
+
+/// HBase does not check the range of these numbers.
+fn accepts(key: &dyn Key, value: &str) -> bool {
+    let starts =
+        ["replication.s", "hbase.rpc.read.", "hbase.rpc.write.", "hbase.master.maxclockskew"];
+    starts.iter().any(|start| key.name().starts_with(start)) && value.parse::<i32>().is_ok()
+}
 
 fn read(
     draft: &mut Draft<'_>,

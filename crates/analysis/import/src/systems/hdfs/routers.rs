@@ -53,13 +53,6 @@ fn assume(keys: &mut Resources, name: &str, value: &str, place: SourcePos) {
     keys.properties.insert(name, set);
 }
 
-/// Drops a setting that cannot be parsed. The first release ignored it, so it is no error.
-fn ignore(keys: &mut Resources, name: &str, expected: &str) {
-    if let Some(set) = keys.properties.remove(name) {
-        keys.notes.push((set.place, format!("ignoring {name}: expected {expected}")));
-    }
-}
-
 /// The NameNode ids in the monitor list, by nameservice.
 fn monitored(keys: &mut Resources) -> BTreeMap<String, BTreeSet<String>> {
     let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
@@ -68,7 +61,12 @@ fn monitored(keys: &mut Resources) -> BTreeMap<String, BTreeSet<String>> {
     };
     for entry in items(keys, MONITORED) {
         if !entry.splitn(2, '.').all(is_id) {
-            ignore(keys, MONITORED, "NAMESERVICE.NAMENODE, separated by commas: ns1.nn1,ns1.nn2");
+            // A router logs an entry that it cannot split, and starts.
+            let note = format!(
+                "ignoring {MONITORED}: expected NAMESERVICE.NAMENODE, separated by commas: \
+                 ns1.nn1,ns1.nn2"
+            );
+            keys.notes.extend(keys.properties.remove(MONITORED).map(|set| (set.place, note)));
             return BTreeMap::new();
         }
         let mut parts = entry.split('.').map(str::to_string);
@@ -80,14 +78,16 @@ fn monitored(keys: &mut Resources) -> BTreeMap<String, BTreeSet<String>> {
 impl Routers {
     /// Looks for router settings. Hides the routers' nameservice until [`Routers::add`], so that
     /// they are not imported as NameNodes.
-    pub(crate) fn find(keys: &mut Resources) -> Option<Routers> {
+    pub(crate) fn find(keys: &mut Resources) -> Result<Option<Routers>, SpannedError> {
         let own = keys.properties.iter().filter(|(name, _)| name.starts_with(PREFIX));
-        let place = own.map(|(_, set)| set.place).min()?;
+        let Some(place) = own.map(|(_, set)| set.place).min() else { return Ok(None) };
         let monitored = monitored(keys);
         let address = keys.scoped(ADDRESS, &[]).filter(|set| !set.value.contains("${"));
-        let port = address.and_then(|set| host_and_port(&set.value).1);
-        if port.is_some_and(|port| port.parse::<u16>().is_err()) {
-            ignore(keys, ADDRESS, "HOST:PORT, such as 0.0.0.0:8888");
+        let is_invalid = |port: &str| port.parse::<u16>().is_err();
+        if let Some(set) = address.filter(|set| host_and_port(&set.value).1.is_some_and(is_invalid))
+        {
+            let error = SpannedError::at(set.place, format!("{ADDRESS}: invalid port"));
+            return Err(error.hint("expected HOST:PORT, such as 0.0.0.0:8888"));
         }
         let port_of = |key: &str| host_and_port(&keys.scoped(key, &[])?.value).1;
         let port = port_of(ADDRESS).unwrap_or("8888");
@@ -113,7 +113,7 @@ impl Routers {
             add_placeholder_namenodes(keys, monitored, place);
             listed = None;
         }
-        Some(Routers { place, nameservice, listed, has_placeholder_namenodes })
+        Ok(Some(Routers { place, nameservice, listed, has_placeholder_namenodes }))
     }
 
     pub(crate) fn add(

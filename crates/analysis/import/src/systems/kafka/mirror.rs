@@ -1,6 +1,5 @@
 //! Reads the clusters and replication flows of `mm2.properties`, as `MirrorMakerConfig` does.
 
-use hadr_scenario::SettingScope;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::properties::{Properties, check_type, invalid};
@@ -207,18 +206,15 @@ fn add_flow(
         let Some(line) = flow.setting(file, key).filter(|_| !key.starts_with("hadr.")) else {
             continue;
         };
-        // A file that an earlier release imported must still load.
-        let is_valid = check_type(line, spec).is_ok() && spec.check(&line.value).is_ok();
-        if !is_valid && SettingScope::Section(MIRROR).predates(&[key], draft.vocabulary) {
-            draft.note(line.place, &format!("cannot use this value; assuming the default {key}"));
-            continue;
-        }
         check_type(line, spec)?;
         if spec.check(&line.value).is_ok() {
             lines.push(Line::new(key, &line.value, line.place));
         } else if key == POLICY {
             let note = "a custom replication policy is not modelled; assuming the default one";
             draft.cluster.note_unmodelled(line.place, note);
+        } else if key.ends_with("replication.factor") && line.value == "-1" {
+            // Kafka then takes the brokers' default.
+            draft.note(line.place, &format!("cannot use this value; assuming the default {key}"));
         } else if key.ends_with(".interval.seconds") && line.value.starts_with('-') {
             // A negative interval turns the periodic task off.
             lines.retain(|known| known.key != key.replace("interval.seconds", "enabled"));

@@ -14,6 +14,7 @@ mod variables;
 
 use std::collections::BTreeSet;
 
+use hadr_core::engine::config::Key;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use properties::{
     Properties, invalid, is_mirror, is_producer, is_server, is_zookeeper_sample, names_quorum,
@@ -57,6 +58,7 @@ pub const KAFKA_IMPORTER: Importer = Importer {
     operator: Some(strimzi::OPERATOR),
     manifest_kinds: &["Kafka"],
     directories: &[("log.dirs", BROKER, &["kafka_log_dirs", "kafka_cfg_log_dirs"])],
+    accepts,
     client_families: &[CLIENT_FAMILY],
     load,
     ..Importer::new(&[SERVER, PRODUCER, MIRROR], read)
@@ -108,6 +110,19 @@ fn paste(files: &mut Snapshot, flag: FileFlag, fragment: Paste<'_>) -> Result<()
         files.add(flag, fragment);
     }
     Ok(())
+}
+
+/// `ConfigDef` gives these numbers no range.
+fn accepts(key: &dyn Key, value: &str) -> bool {
+    const UNBOUNDED: [&str; 6] = [
+        "log.retention.hours",
+        "log.retention.minutes",
+        "log.retention.ms",
+        "log.retention.bytes",
+        "log.roll.ms",
+        "group.initial.rebalance.delay.ms",
+    ];
+    UNBOUNDED.contains(&key.name()) && value.parse::<i64>().is_ok()
 }
 
 fn load(service: &str, _: &str, cluster: &Cluster) -> Option<Load> {

@@ -1,7 +1,6 @@
 //! Recognises and parses Kafka's property files. Values must satisfy Kafka's `ConfigDef`.
 
 use hadr_core::engine::config::{Key, Value};
-use hadr_scenario::SettingScope;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::server::{BOOTSTRAP, VOTERS, ZOOKEEPER};
@@ -137,8 +136,8 @@ impl Properties {
                 .hint("Kafka would ignore this setting; retype the line"));
             }
             let Some(key) = keys.get(line.key.as_str()) else { continue };
-            // A file that an earlier release imported must still load.
-            if !SettingScope::Section(family).predates(&[key.name()], draft.vocabulary) {
+            // A producer does not parse the keys of other clients.
+            if !super::CONSUMER_KEYS.contains(&key.name()) {
                 check_type(line, *key)?;
             }
         }

@@ -45,6 +45,10 @@ pub const KUBERNETES_IMPORTER: Importer = Importer {
         FileKind { is_combined: true, reads_manifests: true, ..FileKind::new(KUBE_FLAGS, "") },
     ],
     recognise: |sample| recognise(sample.path, sample.text),
+    // Kubernetes has more notations for a quantity, such as 1e9.
+    accepts: |key, value| {
+        key.name().starts_with("evictionHard.") && value.starts_with(|c: char| c.is_ascii_digit())
+    },
     restarted_roles: &[CONTROLLER_MANAGER, SCHEDULER],
     // A pod costs far more events than a metadata operation.
     load: |_, needs, _| needs.starts_with("kube-").then_some(Load::Pace("1s")),

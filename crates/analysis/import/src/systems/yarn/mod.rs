@@ -6,6 +6,7 @@ mod gaps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_core::engine::config::Key;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 
 use crate::exports::Export;
@@ -48,6 +49,7 @@ pub(crate) const IMPORTER: Importer = Importer {
     read_beside_hadoop: Some(read),
     open_roles: &[(NODE_MANAGER, RESOURCE_MANAGER)],
     workers: &[(NODE_MANAGER, RESOURCE_MANAGER)],
+    accepts,
     optional_sections: &[("yarn", RESOURCE_MANAGER)],
     // An application costs far more events than a metadata operation.
     load: |_, needs, _| {
@@ -55,6 +57,18 @@ pub(crate) const IMPORTER: Importer = Importer {
     },
     ..Importer::new(&[], |_| Ok(()))
 };
+
+fn accepts(key: &dyn Key, value: &str) -> bool {
+    match key.name() {
+        // The host is often a variable of yarn-default.xml.
+        "yarn.nodemanager.address" => value.contains("${"),
+        // The NodeManager clamps these to their range.
+        name => {
+            name.starts_with("yarn.nodemanager.disk-health-checker.")
+                && value.parse::<f32>().is_ok()
+        }
+    }
+}
 
 fn read(
     draft: &mut Draft<'_>,
