@@ -93,7 +93,6 @@ pub enum Operation {
 
 /// A setting in the form that one container or resource takes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Spelling {
     /// The user's file, and the line on which the container, resource or mounted file starts.
     pub path: String,

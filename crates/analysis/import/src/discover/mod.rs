@@ -46,7 +46,6 @@ pub trait FolderReader: FileReader {
 
 /// A file that was found but not imported.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SkippedFile {
     pub path: String,
     pub reason: String,
@@ -54,7 +53,6 @@ pub struct SkippedFile {
 
 /// The result of [`import_paths`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PathImport {
     pub imported: Imported,
     /// Every file that was imported, including those that other files refer to.

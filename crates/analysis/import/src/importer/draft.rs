@@ -16,7 +16,6 @@ use crate::systems::hadoop::resources::Resources;
 
 /// The contents of a configuration file.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct SourceFile {
     /// The [`SourcePos::source`] of positions in this file.
     pub source: usize,

@@ -7,7 +7,6 @@ use crate::inventory::coverage::UnassessedService;
 
 /// A kind of configuration file, and its flag in `hadr import` and `hadr check`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FileFlag {
     /// The flag, such as `--zoo-cfg`. It must be unique among all importers.
     pub name: &'static str,

@@ -4,7 +4,6 @@ use super::{Inventory, StandIn};
 
 /// The limits of an import. Its findings and figures say nothing about these parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Coverage {
     /// Dependencies first, then by name.
     pub unassessed: Vec<UnassessedService>,
@@ -30,7 +29,6 @@ pub enum Manager {
 
 /// A service that the files mention and the scenario lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct UnassessedService {
     pub name: String,
     /// Whether a simulated service calls it, so that its failure may be an outage.
@@ -45,7 +43,6 @@ pub struct UnassessedService {
 
 /// The servers of one role whose number the files do not give.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AssumedServers {
     pub role: &'static str,
     /// The host of each server that the importer added.

@@ -22,7 +22,6 @@ pub(crate) use reconcile::reconcile;
 
 /// What the files say about servers, and what is simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Inventory {
     /// In the order of the scenario.
     pub servers: Vec<SimulatedServer>,

@@ -32,6 +32,7 @@ use crate::importer::draft::Draft;
 use crate::importer::inputs::FileFlag;
 use crate::importer::{FileKind, Importer, Load};
 use crate::systems::hdfs::datanodes::DATANODE;
+use crate::systems::hdfs::routers::Routers;
 use crate::systems::hdfs::topology::derive;
 use crate::systems::hdfs::{NAMENODE, RPC, datanodes};
 use crate::systems::hive::HIVE_SITE;
@@ -152,7 +153,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     cluster.has_zoo_cfg = !zoo.is_empty();
     cluster.zoo_cfg_start = zoo.iter().map(|line| line.place).min().unwrap_or_default();
     if stack.is_empty() && !has_others || has_hadoop || cluster.has_zoo_cfg {
-        let routers = crate::systems::hdfs::routers::Routers::find(&mut keys)?;
+        let routers = Routers::find(&mut keys)?;
         let hdfs = if has_hadoop { &mut keys } else { &mut Default::default() };
         cluster = derive(cluster, hdfs, servers, table)?;
         if let Some(routers) = routers {

@@ -84,9 +84,8 @@ pub(super) fn image_of(service: &Service) -> Option<Image> {
     let listeners = ["LISTENERS", "ADVERTISED_LISTENERS", "ADVERTISED_HOST_NAME"];
     let is_server =
         |it| has(it, &["PROCESS_ROLES"]) || has(it, &["ZOOKEEPER_CONNECT"]) && has(it, &listeners);
-    let has_file = service
-        .file(&FILES)
-        .is_some_and(|it| crate::systems::kafka::properties::is_server(FILES[0], &it.text));
+    let has_file =
+        service.file(&FILES).is_some_and(|file| super::properties::is_server(FILES[0], &file.text));
     let is_configured = is_server("KAFKA_") || is_server("KAFKA_CFG_") || has_file;
     let is_started = service.runs(&["kafka-server-start", "start-kafka"])
         || service
