@@ -134,11 +134,11 @@ fn a_value_is_refused_only_if_upstream_rejects_it() {
         file("server.properties", format!("broker.id=1\nzookeeper.connect=z1:2181\n{line}"))
     };
     assert_contains(
-        server("log.retention.hours=-5").unwrap().toml(),
+        server("log.retention.hours=${HOURS}").unwrap().toml(),
         "ignoring log.retention.hours",
     );
     assert_refused(server("log.segment.bytes=1 # GiB"), "3:1: log.segment.bytes: Kafka rejects");
-    assert_refused(server("log.retention.hours=${HOURS}"), "3:1: log.retention.hours: ");
+    assert_refused(server("log.retention.hours=1h"), "3:1: log.retention.hours: ");
     // A producer does not parse a consumer's key.
     assert!(flagged("--kafka-producer", "acks=1\nsession.timeout.ms=long").is_ok());
 }

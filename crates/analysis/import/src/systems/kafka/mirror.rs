@@ -206,15 +206,18 @@ fn add_flow(
         let Some(line) = flow.setting(file, key).filter(|_| !key.starts_with("hadr.")) else {
             continue;
         };
+        // With -1, Kafka takes the brokers' default. A config provider resolves a variable.
+        let is_open = line.value == "-1" || line.value.contains("${");
+        if is_open && key.ends_with("replication.factor") && spec.check(&line.value).is_err() {
+            draft.note(line.place, &format!("cannot use this value; assuming the default {key}"));
+            continue;
+        }
         check_type(line, spec)?;
         if spec.check(&line.value).is_ok() {
             lines.push(Line::new(key, &line.value, line.place));
         } else if key == POLICY {
             let note = "a custom replication policy is not modelled; assuming the default one";
             draft.cluster.note_unmodelled(line.place, note);
-        } else if key.ends_with("replication.factor") && line.value == "-1" {
-            // Kafka then takes the brokers' default.
-            draft.note(line.place, &format!("cannot use this value; assuming the default {key}"));
         } else if key.ends_with(".interval.seconds") && line.value.starts_with('-') {
             // A negative interval turns the periodic task off.
             lines.retain(|known| known.key != key.replace("interval.seconds", "enabled"));

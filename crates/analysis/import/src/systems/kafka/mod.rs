@@ -112,8 +112,8 @@ fn paste(files: &mut Snapshot, flag: FileFlag, fragment: Paste<'_>) -> Result<()
     Ok(())
 }
 
-/// `ConfigDef` gives these numbers no range.
 fn accepts(key: &dyn Key, value: &str) -> bool {
+    // `ConfigDef` gives these numbers no range.
     const UNBOUNDED: [&str; 6] = [
         "log.retention.hours",
         "log.retention.minutes",
@@ -122,7 +122,23 @@ fn accepts(key: &dyn Key, value: &str) -> bool {
         "log.roll.ms",
         "group.initial.rebalance.delay.ms",
     ];
-    UNBOUNDED.contains(&key.name()) && value.parse::<i64>().is_ok()
+    UNBOUNDED.contains(&key.name()) && value.parse::<i64>().is_ok() || is_assumable(key, value)
+}
+
+/// Whether a value is a variable, which a config provider or the container platform resolves, and
+/// the key's default may stand for it. A guess about the other keys would decide the verdict.
+fn is_assumable(key: &dyn Key, value: &str) -> bool {
+    const STARTS: [&str; 8] = [
+        "log.retention.",
+        "log.roll.",
+        "log.segment.",
+        "message.max.bytes",
+        "max.request.size",
+        "metadata.recovery.rebootstrap.",
+        "group.initial.rebalance.",
+        "offsets.topic.",
+    ];
+    value.contains("${") && STARTS.iter().any(|start| key.name().starts_with(start))
 }
 
 fn load(service: &str, _: &str, cluster: &Cluster) -> Option<Load> {

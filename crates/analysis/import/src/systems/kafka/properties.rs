@@ -137,7 +137,8 @@ impl Properties {
             }
             let Some(key) = keys.get(line.key.as_str()) else { continue };
             // A producer does not parse the keys of other clients.
-            if !super::CONSUMER_KEYS.contains(&key.name()) {
+            let is_foreign = super::CONSUMER_KEYS.contains(&key.name());
+            if !is_foreign && !super::is_assumable(*key, &line.value) {
                 check_type(line, *key)?;
             }
         }
