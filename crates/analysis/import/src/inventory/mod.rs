@@ -4,10 +4,13 @@
 //! Only [`reconcile`] assumes a server. It accounts for every fact, and returns the [`Inventory`].
 
 mod correction;
+pub(crate) mod coverage;
 mod facts;
 pub(crate) mod gaps;
-mod guesses;
-mod reconcile;
+pub(crate) mod guesses;
+pub(crate) mod hosts;
+pub(crate) mod reconcile;
+pub(crate) mod unassessed;
 mod unstarted;
 
 use std::fmt;
@@ -19,7 +22,6 @@ pub(crate) use reconcile::reconcile;
 
 /// What the files say about servers, and what is simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Inventory {
     /// In the order of the scenario.
     pub servers: Vec<SimulatedServer>,
