@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
-use hadr_assess::{ClusterAssessment, Request, assess, config_files};
+use hadr_assess::{ClusterAssessment, Request, assess};
 use hadr_campaign::Evaluator;
 use hadr_core::model::Registry;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
@@ -12,6 +12,7 @@ use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
+use hadr_systems::config_files;
 
 use super::assess_dr::DrArgs;
 use super::campaign::{BatchArgs, step_bar};

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use hadr_check::{Design, Finding, Origin, Severity, check};
+use hadr_check::{Design, Finding, Origin, Severity};
 use hadr_core::model::Registry;
 use hadr_import::{Files as Paths, Imported, import};
 use hadr_scenario::Vocabulary;
+use hadr_systems::check;
 
 use crate::field;
 use crate::scenario::Files;

@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr_check::{CheckReport, Design, Finding, Origin, check};
+use hadr_check::{CheckReport, Design, Finding, Origin};
 use hadr_core::model::Registry;
 use hadr_import::{Files as Paths, Imported, import};
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::{Document, Loaded, Scenario, Vocabulary, load};
+use hadr_systems::check;
 
 use crate::cases::Disk;
 use crate::scenario::Files;

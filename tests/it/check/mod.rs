@@ -186,7 +186,9 @@ fn page() -> String {
     }
     page.push_str(PROOFS);
     for rule in check_families().flat_map(|family| family.rules) {
-        page.extend(rule.tried().map(|outcome| format!("- `{}`: {outcome}.\n", rule.id)));
+        page.extend(
+            hadr_systems::observed(rule).map(|outcome| format!("- `{}`: {outcome}.\n", rule.id)),
+        );
     }
     page.push_str(LIMITS);
     page

@@ -6,13 +6,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hadr_check::{Design, Origin, check};
+use hadr_check::{Design, Origin};
 use hadr_core::history::Role;
 use hadr_core::model::Registry;
 use hadr_faults::Group;
 use hadr_import::Imported;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Scenario, Vocabulary, load};
+use hadr_systems::check;
 
 use super::import::{import_files, load_imported, pair_and, two_pairs_and};
 use super::{Files, import_stack};

@@ -2,13 +2,14 @@
 //!
 //! Parsing follows MariaDB, HAProxy and gflags.
 
-use hadr_check::{Design, Origin, check};
+use hadr_check::{Design, Origin};
 use hadr_core::model::Registry;
 use hadr_impala::keys::MAX_MISSED_HEARTBEATS;
 use hadr_import::{Files as Paths, Imported, import};
 use hadr_rdbms::keys::INSTANCE_POLL;
 use hadr_rdbms::postgres_keys::{SYNCHRONOUS_COMMIT, patroni};
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use hadr_systems::check;
 use proptest::prelude::*;
 
 use super::Files;

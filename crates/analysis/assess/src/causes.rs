@@ -3,61 +3,13 @@
 
 use std::cmp::Reverse;
 
-use Harm::{Any, Loss, Outage};
 use hadr_campaign::recovery::FailureClass;
 use hadr_check::{CheckReport, Design};
+use hadr_systems::causes::Harm::{self, Any, Loss, Outage};
 use hadr_systems::graph::role_label;
 
 use super::failures::StandardFailure;
 use super::outcome::Outcome;
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Harm {
-    /// A service stays down until an operator acts.
-    Outage,
-    /// Acknowledged writes are lost.
-    Loss,
-    Any,
-}
-
-/// Each rule, the role whose failure shows its mistake, and what happens then.
-const EXPLANATIONS: [(&str, &str, Harm); 33] = [
-    ("fencing/missing", "namenode", Outage),
-    ("fencing/ssh-alone", "namenode", Outage),
-    ("failover/manual", "namenode", Outage),
-    ("failover/one-namenode", "namenode", Any),
-    ("clients/one-namenode", "namenode", Outage),
-    ("voters/journals-without-spare", "journalnode", Outage),
-    ("voters/zookeeper-without-spare", "zookeeper", Outage),
-    ("places/zookeeper-together", "zookeeper", Outage),
-    ("disks/shared-directory", "filer", Outage),
-    ("disks/one-replica", "datanode", Any),
-    ("streams/no-spare-datanode", "datanode", Outage),
-    ("routers/single-router", "router", Outage),
-    ("yarn/ha-disabled", "resourcemanager", Outage),
-    ("yarn/manual-failover", "resourcemanager", Outage),
-    ("yarn/no-recovery", "resourcemanager", Loss),
-    ("kerberos/one-kdc", "kdc", Outage),
-    ("statements/one-metastore", "metastore", Outage),
-    ("statements/one-database", "database", Any),
-    ("statements/manual-promotion", "database", Outage),
-    ("statements/nobody-to-promote", "database", Outage),
-    ("statements/successor-not-in-address", "database", Outage),
-    ("statements/commits-do-not-wait", "database", Loss),
-    ("statements/commits-soon-alone", "database", Loss),
-    ("statements/relay-log-thrown-away", "database", Loss),
-    ("statements/one-catalogd", "catalogd", Outage),
-    ("hiveserver2/one-server", "hiveserver2", Outage),
-    ("hbase/one-master", "hbase-master", Outage),
-    ("hbase/one-regionserver", "hbase-regionserver", Outage),
-    ("kafka/single-replica", "kafka-broker", Any),
-    ("kafka/internal-topic-single-replica", "kafka-broker", Outage),
-    ("kafka/weak-acks", "kafka-broker", Loss),
-    ("kafka/controllers-together", "kafka-controller", Outage),
-    ("etcd/quorum-in-one-domain", "etcd", Outage),
-];
-/// A rule, and the service that its mistake stops even without a fault.
-const BROKEN_BY: (&str, &str) = ("statements/embedded-derby", "hms-ddl");
 
 /// The user's own failures that need an operator and take the longest, by index.
 fn longest_outages(failures: &[&StandardFailure], outcomes: &[Outcome]) -> Vec<usize> {
@@ -70,12 +22,13 @@ fn longest_outages(failures: &[&StandardFailure], outcomes: &[Outcome]) -> Vec<u
 }
 
 fn explanations(outcome: &Outcome, harm: Harm, risks: &CheckReport) -> Vec<&'static str> {
-    let fitting = EXPLANATIONS.iter().filter(|(rule, role, own)| {
-        [harm, Any].contains(own)
-            && outcome.roles_hit.contains(*role)
-            && risks.findings.iter().any(|finding| finding.rule.id == *rule)
+    let causes = hadr_systems::sorted_rows(|system| system.causes, |cause| cause.rank);
+    let fitting = causes.into_iter().filter(|cause| {
+        [harm, Any].contains(&cause.harm)
+            && outcome.roles_hit.contains(cause.role)
+            && risks.findings.iter().any(|finding| finding.rule.id == cause.rule)
     });
-    fitting.map(|(rule, ..)| *rule).collect()
+    fitting.map(|cause| cause.rule).collect()
 }
 
 /// The rules that explain the longest outage, any loss of data and any broken service, in this
@@ -90,8 +43,9 @@ pub(crate) fn causes(
     let outages = outages.flat_map(|at| explanations(&outcomes[at], Outage, risks));
     let losses = outcomes.iter().filter(|it| it.loses_data() || !it.lossy_services.is_empty());
     let losses = losses.flat_map(|outcome| explanations(outcome, Loss, risks));
-    let (rule, service) = BROKEN_BY;
-    let broken = broken_services.iter().any(|broken| broken == service).then_some(rule);
+    let broken = hadr_systems::rows(|system| system.breaking_rules)
+        .filter(|(_, service)| broken_services.iter().any(|broken| broken == service))
+        .map(|(rule, _)| *rule);
     outages.chain(losses).chain(broken).collect()
 }
 
@@ -118,18 +72,4 @@ pub(crate) fn missing_spare(
     let roles = Vec::from_iter(sole.filter_map(|role| role_label(role.name)));
     let host = outcome.lost_hosts.first()?.clone();
     (!roles.is_empty()).then_some(MissingSpare { host, roles })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn rules_exist() {
-        let families = hadr_check::FAMILIES.iter();
-        let ids = Vec::from_iter(families.flat_map(|it| it.rules).map(|rule| rule.id));
-        for id in EXPLANATIONS.iter().map(|(id, ..)| id).chain([&BROKEN_BY.0]) {
-            assert!(ids.contains(id), "{id}");
-        }
-    }
 }

@@ -8,13 +8,11 @@ use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::serialize::text;
-use hadr_systems::tuning::{ATTEMPTS, Pause, SSH_TIMEOUT, Tuning, tunings};
+use hadr_systems::config_files::{ConfigFile, KeyOrigin};
+use hadr_systems::tuning::{Pause, Tuning, tunings};
 use serde::Serialize;
 
-use super::config_files::{self as files, ConfigFile};
 use super::fixes::fix;
-
-const METHODS: &str = "dfs.ha.fencing.methods";
 
 /// A new value for one key.
 #[derive(Clone, Serialize)]
@@ -73,12 +71,7 @@ pub(crate) fn candidates(
         risks.findings.iter().filter_map(|it| fix(design, it, causes.contains(&it.rule.id)));
     let mut changes = Vec::from_iter(fixes);
     changes.sort_by_key(|change| urgency(change.fixes, causes));
-    let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
-    // More frequent failovers would corrupt an unfenced edits directory more often.
-    let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();
-    let tunings = tunings().filter(|tuning| {
-        (tuning.role != "namenode" || may_fail_over) && (tuning.is_allowed)(design)
-    });
+    let tunings = tunings().filter(|tuning| (tuning.is_allowed)(design, risks));
     for is_tight in [false, true].into_iter().filter(|is_tight| may_be_tight || !is_tight) {
         for change in tunings.clone().filter_map(|tuning| tuned(design, tuning, is_tight)) {
             let sets = overrides(std::slice::from_ref(&change));
@@ -98,19 +91,13 @@ fn tuned(design: &Design<'_>, tuning: &Tuning, is_tight: bool) -> Option<Change>
         let mut rows = design.words.sections.iter().flat_map(|section| section.keys);
         let span = parse_duration(to, Some(rows.find(|row| row.name() == key)?.unit())).ok();
         for process in design.of_role(tuning.role).take(16) {
-            let value = |key| match tuning.role {
-                "namenode" => design.zkfc_value(process, key),
-                "kafka-broker" if !key.contains("session") => design
-                    .effective_value(design.of_role("kafka-client").next().unwrap_or(process), key),
-                "impalad" => design
-                    .effective_value(design.of_role("statestored").next().unwrap_or(process), key),
-                _ => design.effective_value(process, key),
-            };
-            let now = value(key);
+            let now = (tuning.value)(design, process, key);
             let helps = match (now.text.parse::<u64>(), to.parse::<u64>(), now.span.zip(span)) {
                 _ if design.origin == Origin::Client && !is_for_clients => false,
-                _ if key == SSH_TIMEOUT && !value(METHODS).text.contains("sshfence") => false,
-                (Ok(old), Ok(new), _) if key == ATTEMPTS => old < new && !edits.is_empty(),
+                _ if !(tuning.concerns)(design, process) => false,
+                (Ok(old), Ok(new), _) if tuning.raised_key == Some(key) => {
+                    old < new && !edits.is_empty()
+                }
                 (.., Some((old, new))) => new < old || old.is_zero() && is_for_clients,
                 (Ok(old), Ok(new), None) => new < old,
                 _ => now.text != to,
@@ -143,22 +130,13 @@ pub(crate) fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Optio
         Some((section, find(&rows, &now.name)?.key))
     })?;
     let source = design.source_of(now).filter(|setting| !setting.is_from_cli());
-    let is_in = |file| source.is_some_and(|setting| setting.at.file.ends_with(file));
-    let file = match section.family {
-        "hadoop" if section.name == "yarn" || is_in("yarn-site.xml") => files::YARN_SITE,
-        "hadoop" if is_in("core-site.xml") => files::CORE_SITE,
-        "hadoop" if is_in("hdfs-site.xml") || now.name.starts_with("dfs.") => files::HDFS_SITE,
-        "hadoop" => files::CORE_SITE,
-        "hbase" => files::HBASE_SITE,
-        "zookeeper" => files::ZOO_CFG,
-        "kafka" => files::KAFKA_SERVER,
-        "kafka-client" => files::KAFKA_PRODUCER,
-        "elasticsearch" if now.name.starts_with("cluster.") => files::ELASTICSEARCH_YML,
-        "hive" => files::HIVE_SITE,
-        "krb5" => files::KRB5_CONF,
-        "impala" => files::IMPALA_FLAGS,
-        _ => return None,
-    };
+    let path = source.map_or("", |setting| &setting.at.file);
+    let file = ConfigFile::of(&KeyOrigin {
+        section: section.name,
+        family: section.family,
+        key: &now.name,
+        path,
+    })?;
     let set = format!("config.{}.{}={}", section.name, now.name, text(to));
     let overruling = design.scenario.settings.overruling(&set);
     let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={}", text(to))));

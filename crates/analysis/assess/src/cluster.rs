@@ -11,6 +11,7 @@ use hadr_runner::Watch;
 use hadr_scenario::model::{Rack, Site, Topology};
 use hadr_scenario::serialize::text;
 use hadr_scenario::{RawSetting, Scenario, Vocabulary};
+use hadr_systems::hdfs::nameservices::Nameservices;
 use hadr_systems::integration::Probe;
 use hadr_systems::notes::{Note, NoteKind};
 

@@ -5,6 +5,7 @@ use hadr_plan::design::{Setting, System, Systems};
 use hadr_plan::estate::{Configuration, ExistingCluster};
 use hadr_scenario::Scenario;
 use hadr_scenario::redact::redact_setting;
+use hadr_systems::hdfs::nameservices::Nameservices;
 
 /// The sections whose settings are copied, and a role that reads each.
 const SECTIONS: [(&str, &str); 11] = [

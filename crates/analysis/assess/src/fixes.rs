@@ -1,13 +1,13 @@
 //! Turns the fixes of findings into changes that can be pasted.
 
-use hadr_check::{Design, Finding, Severity, advised_factor};
+use hadr_check::{Design, Finding, Severity};
 use hadr_scenario::RawSetting;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
+use hadr_systems::kafka::{KAFKA_SERVER, advised_factor};
 use hadr_systems::tuning::tunings;
 
 use super::changes::{Change, Edit, edit};
-use super::config_files::KAFKA_SERVER;
 
 const NO_OP_FENCING: &str = "shell(/bin/true) fences nothing. The JournalNodes reject the old \
     active's writes, but it can serve stale reads; a script that cuts its power prevents those";

@@ -1,11 +1,12 @@
 //! Writes the suggested changes in the syntax of each configuration file.
 
 use hadr_import::PathImport;
+use hadr_systems::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
 
 use super::changes::{Change, Edit};
-use super::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
+
 use super::containers::instructions;
 use super::rollout::Rollout;
 
@@ -53,8 +54,10 @@ fn header(
     trades: &[String],
 ) -> Vec<String> {
     let ConfigFile { name, .. } = file;
-    let mut lines = vec![match (file, managed) {
-        (SCENARIO, _) => "List this file after your scenario in the `include` of a new one.".into(),
+    let mut lines = vec![match (file.syntax, managed) {
+        (Syntax::Scenario, _) => {
+            "List this file after your scenario in the `include` of a new one.".into()
+        }
         (_, Some(place)) => format!(
             "Do not edit {name}, which is generated. Paste into {place}. If a key has a parameter \
              of its own there, set that instead."

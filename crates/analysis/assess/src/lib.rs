@@ -5,7 +5,7 @@ pub(crate) mod causes;
 pub mod changes;
 mod cluster;
 pub mod cluster_settings;
-pub mod config_files;
+
 pub(crate) mod containers;
 pub mod degradation;
 pub mod dr;
@@ -28,11 +28,13 @@ use std::ops::Range;
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
-use hadr_check::{CheckReport, Severity, sole_servers};
+use hadr_check::{CheckReport, Severity};
 use hadr_scenario::{Diagnostic, Scenario};
+// TEMP: src/folders.rs uses `hadr_systems::config_files`.
+pub use hadr_systems::config_files;
 use hadr_systems::graph::{DependencyGraph, Impact};
 use hadr_systems::notes::{Note, NoteKind, Notes};
-use hadr_systems::{dependencies, graph};
+use hadr_systems::{dependencies, graph, sole_servers};
 
 use self::advice::Advice;
 use self::cluster::Cluster;

@@ -82,10 +82,11 @@ mod tests {
     use hadr_import::{FolderReader, Inputs, import_paths};
     use hadr_scenario::{FileReader, Vocabulary};
     use hadr_systems::IMPORTERS;
+    use hadr_systems::config_files::{FILES, SCENARIO};
 
     use super::*;
     use crate::changes::{candidates, edit};
-    use crate::config_files::{FILES, SCENARIO};
+
     use crate::inspection::{IMPORTED, Source};
 
     struct Disk;
@@ -102,42 +103,24 @@ mod tests {
         }
     }
 
-    const FILES_OF_EVERY_KIND: [(&str, &str); 11] = [
-        ("core-site.xml", include_str!("../../../../scenarios/example/core-site.xml")),
-        ("hdfs-site.xml", include_str!("../../../../scenarios/example/hdfs-site.xml")),
-        ("zoo.cfg", include_str!("../../../../scenarios/example/zoo.cfg")),
-        (
-            "hadoop.env",
-            "CORE-SITE.XML_ipc.client.connect.timeout=30000\n\
-             CORE-SITE.XML_hadoop.security.authentication=kerberos",
-        ),
-        ("yarn-site.xml", "yarn.resourcemanager.hostname=master1"),
-        ("hbase-site.xml", "hbase.cluster.distributed=true"),
-        ("hive-site.xml", "hive.metastore.uris=thrift://master1:9083"),
-        ("impala.flags", "--state_store_host=master1\n--statestore_max_missed_heartbeats=20"),
-        ("krb5.conf", "[libdefaults]\ndefault_realm=X\nkdc_timeout=9000\n[realms]\nX={\nkdc=k\n}"),
-        ("server.properties", "broker.id=1\nzookeeper.connect=master1,master2,master3"),
-        ("elasticsearch.yml", "cluster:\n  name: a\n  publish:\n    timeout: 1m\nnode.name: s1"),
-    ];
+    const EDITS: &str = include_str!("../../../../tests/data/fragments/edits.txt");
+
+    /// The example cluster, and a file of every other kind.
+    fn paths() -> Vec<String> {
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+        let folder = std::fs::read_dir(format!("{root}/tests/data/fragments/files")).unwrap();
+        let others = folder.map(|entry| entry.unwrap().path().display().to_string());
+        let example = ["core-site.xml", "hdfs-site.xml", "zoo.cfg"]
+            .map(|name| format!("{root}/scenarios/example/{name}"));
+        example.into_iter().chain(BTreeSet::from_iter(others)).collect()
+    }
 
     /// A candidate that cannot be pasted is dropped, so no other test would notice it.
     #[test]
     fn every_kind_of_file_takes_its_fragment() {
-        let folder = tempfile::tempdir().unwrap();
-        for (name, text) in FILES_OF_EVERY_KIND {
-            let text = match text.split_once('=') {
-                Some((key, value)) if name.ends_with(".xml") && !text.contains('<') => format!(
-                    "<configuration><property name='{key}' value='{value}'/></configuration>"
-                ),
-                _ => text.to_string(),
-            };
-            std::fs::write(folder.path().join(name), text).unwrap();
-        }
-        let paths =
-            FILES_OF_EVERY_KIND.map(|(name, _)| folder.path().join(name).display().to_string());
         let registry = Registry::builtin();
         let vocabulary = Vocabulary::of(&registry);
-        let import = import_paths(IMPORTERS, &paths, &Inputs::default(), &Disk, &vocabulary);
+        let import = import_paths(IMPORTERS, &paths(), &Inputs::default(), &Disk, &vocabulary);
         let source = Source {
             path: IMPORTED.to_owned(),
             import: Some(import.unwrap()),
@@ -150,13 +133,12 @@ mod tests {
         let design = cluster.design();
 
         let mut changes = candidates(&design, &inspection.report, &[], true);
-        let kdc = design.of_role("kdc").next().unwrap();
-        let timeout = edit(&design, &design.effective_value(kdc, "kdc_timeout"), "3000").unwrap();
-        changes.push(Change { edits: vec![timeout], ..changes[0].clone() });
-        let node = design.of_role("elasticsearch").next().unwrap();
-        let publish = design.effective_value(node, "cluster.publish.timeout");
-        let edits = vec![edit(&design, &publish, "30s").unwrap()];
-        changes.push(Change { edits, ..changes[0].clone() });
+        for line in EDITS.lines().filter(|line| !line.starts_with('#')) {
+            let [role, key, value] = Vec::from_iter(line.split(' '))[..] else { panic!("{line}") };
+            let now = design.effective_value(design.of_role(role).next().unwrap(), key);
+            let edits = vec![edit(&design, &now, value).unwrap()];
+            changes.push(Change { edits, ..changes[0].clone() });
+        }
         for change in &changes {
             let revision = Revision::of(&cluster, std::slice::from_ref(change));
             assert!(revision.is_some(), "{}", change.edits[0].key);

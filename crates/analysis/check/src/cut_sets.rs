@@ -7,13 +7,8 @@ use std::collections::BTreeSet;
 
 use hadr_scenario::model::Topology;
 
-use crate::analysis::availability::{
-    all_met, any_one, election_quorums, lock_quorums, write_quorums,
-};
-use crate::analysis::failure_domains::{FailureDomain, failure_domains};
-use crate::analysis::fencing;
-use crate::analysis::quorum::Quorum;
-use crate::design::{Design, Origin};
+use crate::failure_domains::{FailureDomain, failure_domains};
+use crate::quorum::{Quorum, all_met};
 
 /// Larger sets are rarely lost together.
 const ORDER_MAX: usize = 3;
@@ -72,46 +67,13 @@ fn minimal(quorums: &[Quorum]) -> Vec<BTreeSet<usize>> {
     found
 }
 
-/// The goals of a design whose servers are known.
-pub(super) fn goals(design: &Design<'_>) -> Vec<Goal> {
-    if design.origin == Origin::Client {
-        return Vec::new();
-    }
-    let topology = &design.scenario.topology;
-    let services = design.nameservices();
-    let mut goals = Vec::new();
-    let namespaces = design.namespaces();
-    for service in &namespaces {
-        let of = service.name.filter(|_| 1 < namespaces.len()).map(str::to_string);
-        if service.namenodes.len() + service.observers.len() == 1 {
-            goals.push(goal("writing", of, &[any_one(&service.namenodes)], topology));
-            continue;
-        }
-        let write = write_quorums(design, service);
-        goals.push(goal("writing", of.clone(), &write, topology));
-        if service.automatic {
-            let mut all = [write, lock_quorums(design, service)].concat();
-            if fencing::needs_old_host(design, service) {
-                all.extend(service.namenodes.iter().map(|namenode| any_one(&[namenode])));
-            }
-            goals.push(goal("failover", of, &all, topology));
-        }
-    }
-    let used = services.is_empty() || services.iter().any(|service| service.automatic);
-    let ensembles = design.groups("zookeeper");
-    let several = 1 < ensembles.len();
-    for (name, servers) in ensembles {
-        let elect = election_quorums(design, &servers);
-        let is_known = !design.lacks_server_list() && !design.may_have_more("zookeeper");
-        if used && is_known && !elect.is_empty() {
-            let of = name.filter(|_| several).map(str::to_string);
-            goals.push(goal("election", of, &elect, topology));
-        }
-    }
-    goals
-}
-
-fn goal(name: &'static str, of: Option<String>, quorums: &[Quorum], topology: &Topology) -> Goal {
+/// Finds the minimal cut sets of a capability that needs all of `quorums`.
+pub fn goal(
+    name: &'static str,
+    of: Option<String>,
+    quorums: &[Quorum],
+    topology: &Topology,
+) -> Goal {
     let [_, racks, sites, _, domains] = failure_domains(topology);
     let cut = |any: usize, of: &BTreeSet<usize>| {
         let enough = |places: &[FailureDomain<'_>]| {

@@ -10,7 +10,7 @@ pub struct Family {
     /// A description of what the rules cover.
     pub about: &'static str,
     pub rules: &'static [&'static Rule],
-    pub(crate) find: fn(&Design<'_>) -> Vec<Finding>,
+    pub find: fn(&Design<'_>) -> Vec<Finding>,
 }
 
 impl Family {

@@ -1,9 +1,9 @@
 //! Check rules and their findings, which correspond to SARIF rules and results.
 
+use hadr_scenario::redact::redact_setting;
 use hadr_scenario::{RawSetting, SourceSpan};
 
-use super::analysis::fencing::printable;
-use super::reproduction::{Proof, Reproduction};
+use crate::reproduction::{Proof, Reproduction};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
@@ -78,5 +78,19 @@ impl Finding {
     /// Attaches the scenario that `hadr check --prove` runs.
     pub fn with_reproduction(self, repro: Reproduction) -> Finding {
         Finding { drill: Some(repro), ..self }
+    }
+}
+
+pub const NO_OP_COMMANDS: &[&str] = &["true", "/bin/true", "/usr/bin/true", "exit 0"];
+
+/// Redacts a modelled setting. A list of standard methods is kept even if it is invalid, so that
+/// the user can see the mistake.
+pub fn printable(key: &str, value: &str) -> String {
+    let mut words = value.split(|c: char| c.is_whitespace() || "(),;".contains(c));
+    match words
+        .all(|word| ["", "sshfence", "shell"].contains(&word) || NO_OP_COMMANDS.contains(&word))
+    {
+        true => value.to_string(),
+        false => redact_setting(key, value),
     }
 }

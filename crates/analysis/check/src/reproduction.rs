@@ -4,10 +4,10 @@
 //! once with the recommended fix, which must remove the symptom.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_hdfs::namenode::tracepoints::{CAUGHT_UP_EVENT, IMAGE_EVENT, TRANSITION_EVENT};
-use hadr_hdfs::{ZKFC_NEUTRAL, ZKFC_SHOULD_FENCE};
 use hadr_runner::Record;
 use hadr_runner::record::{Rto, ServiceRecord};
+
+use crate::design::{Design, Origin};
 
 /// A scenario that reproduces a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,8 +47,6 @@ pub enum Symptom {
     Failover,
     /// An expected failover does not occur.
     NoFailover,
-    /// Fencing the old active takes at least this long.
-    Fencing(SimDuration),
     /// A daemon exits.
     Exit,
     /// The old active NameNode serves reads.
@@ -63,25 +61,42 @@ pub enum Symptom {
     Forgotten,
     /// The measured service loses acknowledged writes.
     Lost,
-    /// The new active must replay at least this many edits before serving.
-    Behind(u64),
-    /// A checkpoint takes at least this long to reach the active NameNode.
-    ImageLate(SimDuration),
     /// Two NameNodes are active at once.
     TwoActives,
     /// Servers of an ensemble hold different data after the same transaction.
     Diverged,
     /// Two servers of an ensemble commit transactions of their own.
     TwoLeaders,
-    /// A ZKFC takes at least this long to reconnect to ZooKeeper.
-    Adrift(SimDuration),
     /// A process exits with this exception.
     Thrown(&'static str),
-    /// An LVS director routes to a dead server for at least this long.
-    DeadKept(SimDuration),
+    /// A quantity of one system is at least this large.
+    Reaches(&'static Gauge, u64),
     /// A setting has no effect: the run is identical to the control run.
     NoEffect,
 }
+
+/// Reads a quantity from the events of one system.
+#[derive(Debug)]
+pub struct Gauge {
+    pub name: &'static str,
+    /// Returns the quantity, if the run had any, and a description.
+    pub read: fn(&Record) -> (Option<u64>, String),
+}
+
+impl Gauge {
+    /// For a gauge that reads nanoseconds.
+    pub const fn lasts(&'static self, threshold: SimDuration) -> Symptom {
+        Symptom::Reaches(self, threshold.as_nanos())
+    }
+}
+
+impl PartialEq for Gauge {
+    fn eq(&self, other: &Gauge) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Eq for Gauge {}
 
 /// The results of running a reproduction.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -122,20 +137,20 @@ const SHARED: &str = "hdfs-shared";
 const ZK_WRITES: &str = "zk-write";
 const APPLICATIONS: &str = "yarn-submit";
 const TABLES: &str = "hms-ddl";
-pub(super) const INSERTS: &str = "hive-insert";
+pub const INSERTS: &str = "hive-insert";
 const QUERIES: &str = "sql-query";
 const DDL: &str = "sql-ddl";
 const FILES: &str = "hdfs-write";
 const STREAMS: &str = "hdfs-stream";
 
 /// The prefix of the override that sets the fault list.
-pub(super) const FAULTS: &str = "fault=";
+pub const FAULTS: &str = "fault=";
 
 /// Targets the active NameNode of every nameservice.
-pub(super) const ACTIVE: &str = "target=\"active-namenode\",pick=\"all\"";
+pub const ACTIVE: &str = "target=\"active-namenode\",pick=\"all\"";
 
 /// A fault as an inline table. `until` is a duration or `never`.
-pub(super) fn fault(kind: &str, target: &str, at: &str, until: &str) -> String {
+pub fn fault(kind: &str, target: &str, at: &str, until: &str) -> String {
     let end = if until == "never" { "until" } else { "for" };
     let target = match target {
         "active-namenode" => ACTIVE.to_string(),
@@ -145,31 +160,31 @@ pub(super) fn fault(kind: &str, target: &str, at: &str, until: &str) -> String {
 }
 
 /// An operator's command.
-pub(super) fn admin(command: &str, arguments: &[&str], at: &str) -> String {
+pub fn admin(command: &str, arguments: &[&str], at: &str) -> String {
     let arguments: Vec<String> = arguments.iter().copied().map(quoted).collect();
     let arguments = arguments.join(",");
     format!("{{kind=\"admin\",command=\"{command}\",arguments=[{arguments}],at=\"{at}\"}}")
 }
 
 /// Quotes a string for `--set`.
-pub(super) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
     format!("\"{text}\"")
 }
 
 /// `config.hdfs.KEY=value`.
-pub(super) fn hadoop(key: &str, value: &str) -> String {
+pub fn hadoop(key: &str, value: &str) -> String {
     format!("config.hdfs.{key}={}", quoted(value))
 }
 
 /// `config.zookeeper.KEY=value`.
-pub(super) fn zookeeper(key: &str, value: &str) -> String {
+pub fn zookeeper(key: &str, value: &str) -> String {
     format!("config.zookeeper.{key}={}", quoted(value))
 }
 
 /// The workload of a reproduction.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Workload<'a> {
+pub enum Workload<'a> {
     /// Metadata writes and some reads.
     Writers(Option<&'a str>),
     /// Reads with very few writes, because a write would reveal the failover to the old active.
@@ -261,7 +276,7 @@ impl Workload<'_> {
 
 impl Reproduction {
     /// Injects `faults` under the given workload.
-    pub(super) fn new(
+    pub fn new(
         description: &str,
         load: Workload<'_>,
         faults: &[String],
@@ -271,7 +286,7 @@ impl Reproduction {
     }
 
     /// Like `new`, with the clients in a rack that the faults do not affect.
-    pub(super) fn from_rack(
+    pub fn from_rack(
         description: &str,
         (load, rack): (Workload<'_>, Option<&str>),
         faults: &[String],
@@ -302,7 +317,7 @@ impl Reproduction {
 
     /// Shows that a setting is ignored: a failover after host loss is identical to that with
     /// `control`.
-    pub(super) fn ignored_setting(of: Option<&str>, control: String) -> Reproduction {
+    pub fn ignored_setting(of: Option<&str>, control: String) -> Reproduction {
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
         let description = "the active NameNode's host loses power";
         let repro = Reproduction::new(description, Workload::Writers(of), &lost, Symptom::NoEffect);
@@ -310,24 +325,24 @@ impl Reproduction {
     }
 
     /// Replaces the workload with clients of one service. `load` holds their other fields.
-    pub(super) fn with_clients(mut self, service: &'static str, load: &str) -> Reproduction {
+    pub fn with_clients(mut self, service: &'static str, load: &str) -> Reproduction {
         self.sets.retain(|set| !set.starts_with("workload="));
         Reproduction { service, ..self }.set(format!("workload=[{{service=\"{service}\",{load}}}]"))
     }
 
     /// Adds an override.
-    pub(super) fn set(mut self, set: String) -> Reproduction {
+    pub fn set(mut self, set: String) -> Reproduction {
         self.sets.push(set);
         self
     }
 
     /// Sets the overrides that apply the fix.
-    pub(super) fn with_fix(self, sets: Vec<String>) -> Reproduction {
+    pub fn with_fix(self, sets: Vec<String>) -> Reproduction {
         Reproduction { advice: Some(sets), ..self }
     }
 
     /// Prepends a fault to every fault list.
-    pub(super) fn prepend_fault(&mut self, fault: &str) {
+    pub fn prepend_fault(&mut self, fault: &str) {
         let sets =
             self.sets.iter_mut().chain(self.advice.iter_mut().flatten()).chain(&mut self.spared);
         for set in sets.filter(|set| set.starts_with(FAULTS)) {
@@ -337,7 +352,7 @@ impl Reproduction {
 
     /// The fix overrides that other reproductions may reuse. Fixes for ignored settings are
     /// excluded, since enabling such a setting may make things worse.
-    pub(super) fn design_changes(&self) -> impl Iterator<Item = &String> {
+    pub fn design_changes(&self) -> impl Iterator<Item = &String> {
         let overrides = self.advice.iter().flatten().filter(|_| self.control.is_none());
         // Changes to the faults or the run length are not design changes.
         overrides.filter(|set| !set.starts_with(FAULTS) && !set.starts_with("run."))
@@ -351,7 +366,7 @@ impl Reproduction {
     ///
     /// # Errors
     /// Returns any error from `run`.
-    pub(super) fn prove(&self, other: &[String], run: Run<'_>) -> Result<Option<Proof>, String> {
+    pub fn prove(&self, other: &[String], run: Run<'_>) -> Result<Option<Proof>, String> {
         let control = self.control.as_ref();
         let control = control.map(|set| run(&[&self.sets[..], std::slice::from_ref(set)].concat()));
         let control = control.transpose()?.map(|record| record.digest);
@@ -413,7 +428,6 @@ impl Reproduction {
                     format!("calls fail or hang for {} s{suffix}", seconds(duration)),
                 )
             }
-            Symptom::Fencing(threshold) => fencing(record, threshold),
             Symptom::FailedCalls => {
                 let failed = found.map_or(0, |service| service.measure.failed);
                 // A producer that gives up cannot know whether its record was written.
@@ -480,13 +494,6 @@ impl Reproduction {
                 }
                 (0 < lost, pluralize(lost, "file is lost", "files are lost"))
             }
-            Symptom::Behind(threshold) => {
-                let edits = edits_replayed(record);
-                (
-                    threshold <= edits,
-                    format!("the standby must replay {edits} edits before it becomes active"),
-                )
-            }
             Symptom::TwoActives => dual_active(
                 record,
                 ("only one NameNode is active at a time", "two NameNodes are active"),
@@ -500,10 +507,11 @@ impl Reproduction {
                 (seen, format!("{subject} diverges from the rest of the ensemble"))
             }
             Symptom::TwoLeaders => two_leaders(record),
-            Symptom::Adrift(threshold) => zkfc_disconnected(record, threshold),
             Symptom::Thrown(exception) => thrown(record, exception),
-            Symptom::ImageLate(threshold) => image_late(record, threshold),
-            Symptom::DeadKept(threshold) => dead_server_routed(record, threshold),
+            Symptom::Reaches(gauge, threshold) => {
+                let (value, what) = (gauge.read)(record);
+                (value.is_some_and(|value| threshold <= value), what)
+            }
             Symptom::NoEffect => no_effect(control == Some(record.digest), found),
         }
     }
@@ -546,70 +554,12 @@ fn two_leaders(record: &Record) -> (bool, String) {
     }
 }
 
-/// Measures the longest time from a ZKFC's disconnection to its next event.
-fn zkfc_disconnected(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let spans = record.events_named(ZKFC_NEUTRAL).filter_map(|lost| {
-        let later = &record.timeline[record.timeline.partition_point(|line| line.at <= lost.at)..];
-        let mut own = later.iter().filter(|line| line.who == lost.process);
-        // A repeat of the same event does not end the disconnection.
-        Some(own.find(|line| line.what != lost.message)?.at.since(lost.at))
-    });
-    let longest = spans.max().unwrap_or_default();
-    (
-        threshold <= longest,
-        format!("the failover controller is disconnected for up to {} s", seconds(longest)),
-    )
-}
-
-/// The released [`Symptom::Thrown`] names a Java class, and a model states that class only as the
-/// start of its exit reason, as the JVM prints it.
+/// A model states the Java class at the start of its exit reason, as the JVM prints it.
 fn thrown(record: &Record, exception: &str) -> (bool, String) {
     match record.exits.iter().find(|exit| exit.reason.starts_with(exception)) {
         Some(exit) => (true, format!("{} exits with {exception}", exit.process)),
         None => (false, format!("no process exits with {exception}")),
     }
-}
-
-/// Measures from the server's first `lvs/up`, when it is killed, until the last director removes
-/// it.
-fn dead_server_routed(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let at = |name: &'static str| record.moments.iter().filter(move |event| event.name == name);
-    match (at("lvs/up").next(), at("lvs/down").next_back()) {
-        (Some(up), Some(down)) if up.at <= down.at => {
-            let duration = down.at.since(up.at);
-            (
-                threshold <= duration,
-                format!("LVS keeps routing to the dead Metastore for {} s", seconds(duration)),
-            )
-        }
-        _ => (false, "nothing was measured".to_string()),
-    }
-}
-
-/// From the beginning of the first fencing to the next promotion.
-fn fencing(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let begun = record.events_named(ZKFC_SHOULD_FENCE).next();
-    let Some(begun) = begun else { return (false, "no fencing occurs".to_string()) };
-    let mut transitions = record.events_named(TRANSITION_EVENT.event_name());
-    let ended = transitions.find(|event| begun.at <= event.at);
-    let (end, suffix) =
-        ended.map_or((record.ended_at, ", until the run ends"), |event| (event.at, ""));
-    let duration = end.since(begun.at);
-    (threshold <= duration, format!("fencing takes {} s{suffix}", seconds(duration)))
-}
-
-/// Measures from the first saved fsimage until the active NameNode has one.
-fn image_late(record: &Record, threshold: SimDuration) -> (bool, String) {
-    let mut saved = record.events_named(IMAGE_EVENT.event_name());
-    let Some(first) = saved.next() else { return (false, "no checkpoint is created".to_string()) };
-    let taken = saved.find(|event| record.active_at_end.contains(&event.process));
-    let (end, suffix) =
-        taken.map_or((record.ended_at, ", until the run ends"), |event| (event.at, ""));
-    let duration = end.since(first.at.min(end));
-    (
-        threshold <= duration,
-        format!("the active NameNode waits {} s for the fsimage{suffix}", seconds(duration)),
-    )
 }
 
 fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
@@ -621,12 +571,6 @@ fn no_effect(is_same: bool, service: Option<&ServiceRecord>) -> (bool, String) {
     (is_same, format!("{run}; {}", outage(service).1))
 }
 
-/// The largest catch-up in the timeline, which covers the promotions of all nameservices.
-fn edits_replayed(record: &Record) -> u64 {
-    let catch_ups = record.events_named(CAUGHT_UP_EVENT.event_name());
-    catch_ups.map(|event| event.fields[0]).max().unwrap_or(0)
-}
-
 fn pluralize(count: u64, one: &str, many: &str) -> String {
     match count {
         0 => format!("no {one}"),
@@ -636,13 +580,31 @@ fn pluralize(count: u64, one: &str, many: &str) -> String {
 }
 
 /// Formats seconds for display: tenths below 10 s, whole seconds above.
-pub(super) fn seconds(duration: SimDuration) -> String {
+pub fn seconds(duration: SimDuration) -> String {
     let tenths = duration.as_nanos().saturating_add(50_000_000) / 100_000_000;
     match (tenths / 10, tenths % 10) {
         (0, 0) => SimDuration::from_millis(duration.as_millis()).to_string(),
         (whole @ 0..10, part) if part != 0 => format!("{whole}.{part}"),
         (whole, part) => (whole + u64::from(5 <= part)).to_string(),
     }
+}
+
+/// Overrides that add `count` processes on new hosts. `None` if the role is a list, which a count
+/// would replace, or if its processes have groups, which the new ones would lack.
+pub fn add_processes(design: &Design<'_>, role: &'static str, count: usize) -> Option<Vec<String>> {
+    let counted = design.all_of(role).find_map(|setting| setting.value.parse::<usize>().ok());
+    let is_list = design.all_of(role).any(|setting| setting.value.is_empty());
+    let has_groups =
+        counted.is_none() && design.of_role(role).any(|process| process.group.is_some());
+    (!is_list && !has_groups)
+        .then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
+}
+
+/// The override that adds a second process. Imported processes are on explicit hosts and are not
+/// counted in `roles`.
+pub fn add_second(design: &Design<'_>, role: &str) -> String {
+    let count = if design.origin == Origin::Scenario { 2 } else { 1 };
+    format!("topology.roles.{role}={count}")
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_check::{CheckReport, Design, sole_servers};
+use hadr_check::{CheckReport, Design};
 use hadr_scenario::model::ProcessSpec;
 use petgraph::graph::NodeIndex;
 
@@ -49,7 +49,7 @@ pub fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGraph {
     for step in crate::sorted_rows(|system| system.dependencies, |step| step.rank) {
         (step.add)(&mut builder);
     }
-    for sole in sole_servers(design) {
+    for sole in crate::sole_servers(design) {
         let server = builder.quorum(1, &[sole.server]);
         builder.service(&sole.user, &[server]);
     }

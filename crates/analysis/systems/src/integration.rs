@@ -1,28 +1,49 @@
 //! Describes what hadr's commands know about a built-in system, beyond its model.
 
 use hadr_campaign::Facts;
+use hadr_check::{Design, Family, Finding, Goal, SoleServer};
 use hadr_core::model::existing_data::DataAudit;
-use hadr_core::model::{Placed, System};
+use hadr_core::model::{Placed, Population, Registry, System};
 use hadr_import::Importer;
 use hadr_runner::pending::Rule;
+use hadr_scenario::Scenario;
 use hadr_status::View;
+use hadr_status::delivery::CopySpec;
 
-use crate::consequences::leases::Session;
+use crate::causes::Cause;
+use crate::checks::Headcount;
+use crate::config_files::ConfigFile;
+use crate::consequences::sessions::Session;
 use crate::dependencies::Step;
 use crate::failures::Failure;
 use crate::fault_coverage::Declaration;
+use crate::known_bugs::KnownBugs;
+use crate::notes::NoteKind;
+use crate::quorum_size::Voters;
+use crate::rollout::{Daemons, Keys, Limit};
 use crate::server_state::servers::Check;
 use crate::server_state::stores::{Shards, Use};
+use crate::simplifications::Simplification;
+use crate::simplifications::scripts::ScriptAssumption;
+use crate::storage::Storage;
 use crate::tuning::Tuning;
 
-/// No field has a default, so that a system that omits one does not compile.
+/// Rows that follow their position among those of all systems.
+type Ranked<T> = &'static [(u16, T)];
+type Pair = (&'static str, &'static str);
+type FindNotes = fn(&Scenario, &Registry) -> Vec<String>;
+type ReviseFindings = fn(&Design<'_>, &mut Vec<Finding>);
+type FindGoals = fn(&Design<'_>) -> Vec<Goal>;
+type FindSoleServers = for<'a> fn(&Design<'a>) -> Vec<SoleServer<'a>>;
+
+/// A descriptor sets the fields that its system needs, and ends with `..Integration::of(..)`.
 pub struct Integration {
     pub(crate) system: System,
+    /// The faults to which the model responds.
+    pub(crate) coverage: Declaration,
     /// Finds the stored data that a run destroyed.
     pub(crate) audit: Option<fn(&mut DataAudit<'_>)>,
     pub(crate) importers: &'static [Importer],
-    /// The faults to which the model responds.
-    pub(crate) coverage: Declaration,
     /// Keep a run going while a cache or lease hides the loss of a dependency.
     pub(crate) consequences: &'static [Rule],
     /// Keep a run going until a session that cannot be renewed has expired.
@@ -30,18 +51,108 @@ pub struct Integration {
     /// One for each service of `system`.
     pub(crate) services: &'static [Service],
     pub(crate) shards: &'static [Shards],
-    /// The daemons in the dependency graph of `assess`.
+    /// Find the asynchronous copies whose lag a run measures.
+    pub(crate) copy_specs: Ranked<fn(&Population) -> Vec<CopySpec>>,
+    /// Where it keeps and copies its data, for the recovery arithmetic and the cost.
+    pub(crate) facts: Facts,
+    pub(crate) known_bugs: &'static [KnownBugs],
+
+    // What qualifies a result.
+    pub(crate) simplifications: &'static [Simplification],
+    pub(crate) script_assumptions: &'static [ScriptAssumption],
+    pub(crate) notes: &'static [(NoteKind, FindNotes)],
+    /// Keys that are registered, so that their values are validated, but that no model reads.
+    pub(crate) unread_keys: &'static [&'static str],
+
+    // `hadr check`.
+    /// A new family ranks last, since SARIF output refers to rules by index.
+    pub(crate) rule_families: Ranked<Family>,
+    /// The rules that report too few servers, and the role that each counts.
+    pub(crate) counting_rules: &'static [Pair],
+    /// Rules whose findings keep the reproductions of all other rules from working.
+    pub(crate) masking_rules: &'static [&'static hadr_check::Rule],
+    /// Drop or adapt the findings and reproductions of any system.
+    pub(crate) revise_findings: &'static [ReviseFindings],
+    /// Rules, and what real daemons did with the settings that they report.
+    pub(crate) observed: &'static [Pair],
+    pub(crate) headcounts: &'static [Headcount],
+    /// Find the capabilities whose cut sets are reported.
+    pub(crate) goals: Ranked<FindGoals>,
+    pub(crate) sole_servers: &'static [FindSoleServers],
+    pub(crate) voters: &'static [Voters],
+    /// Keys that list redundant servers, and their default ports.
+    pub(crate) address_lists: &'static [Pair],
+    pub(crate) storage: &'static [Storage],
+
+    // `hadr assess`.
+    /// The daemons in the dependency graph.
     pub(crate) roles: &'static [RoleInfo],
     /// The server roles that are in neither `roles` nor `failures`.
     #[cfg_attr(not(test), expect(dead_code, reason = "a test checks that no role is forgotten"))]
     pub(crate) exempt: &'static [(&'static str, Exemption)],
-    /// The failures that `assess` simulates.
-    pub failures: &'static [Failure],
-    /// The changes that `assess` may suggest.
-    pub(crate) tunings: &'static [Tuning],
     pub(crate) dependencies: &'static [Step],
-    /// Where it keeps and copies its data, for the recovery arithmetic and the cost.
-    pub(crate) facts: Facts,
+    pub failures: &'static [Failure],
+    pub causes: &'static [Cause],
+    /// Rules, and the service that the mistake stops even without a fault.
+    pub breaking_rules: &'static [Pair],
+    /// The changes that may be suggested.
+    pub(crate) tunings: &'static [Tuning],
+    pub(crate) config_files: Ranked<ConfigFile>,
+    pub restarts: &'static [Daemons],
+    /// The keys that applications read.
+    pub client_keys: &'static [Keys],
+    pub limits: Ranked<&'static [Limit]>,
+    /// A prefix of service names, and the operator's name for the system behind them.
+    pub service_owners: &'static [Pair],
+    /// Programs whose names are not capitalised at the start of a sentence.
+    pub lower_case_names: &'static [&'static str],
+}
+
+impl Integration {
+    /// A system without any of the optional parts.
+    pub(crate) const fn of(system: System, coverage: Declaration) -> Integration {
+        Integration {
+            system,
+            coverage,
+            audit: None,
+            importers: &[],
+            consequences: &[],
+            sessions: &[],
+            services: &[],
+            shards: &[],
+            copy_specs: &[],
+            facts: Facts::NONE,
+            known_bugs: &[],
+            simplifications: &[],
+            script_assumptions: &[],
+            notes: &[],
+            unread_keys: &[],
+            rule_families: &[],
+            counting_rules: &[],
+            masking_rules: &[],
+            revise_findings: &[],
+            observed: &[],
+            headcounts: &[],
+            goals: &[],
+            sole_servers: &[],
+            voters: &[],
+            address_lists: &[],
+            storage: &[],
+            roles: &[],
+            exempt: &[],
+            dependencies: &[],
+            failures: &[],
+            causes: &[],
+            breaking_rules: &[],
+            tunings: &[],
+            config_files: &[],
+            restarts: &[],
+            client_keys: &[],
+            limits: &[],
+            service_owners: &[],
+            lower_case_names: &[],
+        }
+    }
 }
 
 /// Why `assess` leaves a role out.

@@ -4,14 +4,17 @@ use hadr_core::model::BugSpec;
 use hadr_runner::FIX;
 use hadr_scenario::Scenario;
 
-/// The fixes, by a role that runs the affected code.
-const FIXES: [(&str, &[&[BugSpec]]); 5] = [
-    ("zookeeper", &[hadr_zookeeper::FIXES]),
-    ("namenode", &hadr_hdfs::FIXES),
-    ("resourcemanager", &[&[hadr_yarn::FIX]]),
-    ("metastore", &[&[hadr_hms::FIX]]),
-    ("etcd", &[&[hadr_etcd::FIX]]),
-];
+pub(crate) struct KnownBugs {
+    /// Their position in lists, among the bugs of all systems.
+    pub(crate) rank: u16,
+    /// A role that runs the affected code.
+    pub(crate) role: &'static str,
+    pub(crate) fixes: &'static [&'static [BugSpec]],
+}
+
+fn by_system() -> impl Iterator<Item = &'static KnownBugs> {
+    crate::sorted_rows(|system| system.known_bugs, |bugs| bugs.rank).into_iter()
+}
 
 fn bugs_of(fixes: &'static [&'static [BugSpec]]) -> impl Iterator<Item = BugSpec> {
     let bug = |fix: &BugSpec| BugSpec { name: fix.name.trim_start_matches(FIX), ..*fix };
@@ -19,14 +22,14 @@ fn bugs_of(fixes: &'static [&'static [BugSpec]]) -> impl Iterator<Item = BugSpec
 }
 
 pub fn all() -> impl Iterator<Item = BugSpec> {
-    FIXES.into_iter().flat_map(|(_, fixes)| bugs_of(fixes))
+    by_system().flat_map(|bugs| bugs_of(bugs.fixes))
 }
 
 /// The names of the bugs of the systems that a design runs.
 pub fn of_design(design: &Scenario) -> Vec<String> {
     let runs = |role| design.topology.processes.iter().any(|process| process.role == role);
-    let own = FIXES.into_iter().filter(|(role, _)| runs(*role));
-    own.flat_map(|(_, fixes)| bugs_of(fixes)).map(|bug| bug.name.to_string()).collect()
+    let own = by_system().filter(|bugs| runs(bugs.role));
+    own.flat_map(|bugs| bugs_of(bugs.fixes)).map(|bug| bug.name.to_string()).collect()
 }
 
 /// What a scenario must inject in order to fix these bugs.

@@ -1,59 +1,91 @@
 //! The built-in systems: what ties each model to hadr's commands, and where it differs from the
 //! real software.
+//!
+//! Each system has a folder, whose `mod.rs` holds its [`Integration`]. The other modules define the
+//! rows of that descriptor, and combine those of all systems.
 
-mod builtin;
+mod cache_journal;
+pub mod causes;
+mod checks;
+pub mod config_files;
 mod consequences;
-mod copies;
 pub mod dependencies;
+mod dns;
+mod elasticsearch;
+mod etcd;
+mod external;
 pub mod failures;
 pub mod fault_coverage;
 pub mod graph;
-mod ineffective_settings;
+mod hbase;
+pub mod hdfs;
+mod hiveserver2;
+mod hms;
+mod impala;
 pub mod integration;
+pub mod kafka;
+mod keepalived;
+mod kerberos;
 pub mod known_bugs;
+mod kubernetes;
+mod kudu;
 pub mod notes;
+mod pbft;
+mod predictor;
+mod proxy;
+mod quorum_size;
+mod raft_zookeeper;
+mod rdbms;
+pub mod rollout;
 mod server_state;
-mod session_timeouts;
 pub mod simplifications;
+mod sites;
+mod stateless;
+mod storage;
 #[cfg(test)]
 mod tests;
 pub mod tuning;
+mod workloads;
+mod yarn;
+mod zookeeper;
 
 use hadr_campaign::{BuiltinFacts, Facts};
-use hadr_check::{CheckReport, Design, Family};
 use hadr_core::model::System;
 use hadr_import::Importer;
 use hadr_runner::pending::{Rule, Rules};
 
-use self::integration::{Integration, RoleInfo, Service};
+use crate::integration::{Integration, RoleInfo, Service};
+
+pub use self::checks::{check, check_families, check_with, observed, sole_servers};
+pub use self::quorum_size::oversized_quorums;
 
 /// In registration order. A new system goes at the end.
 pub(crate) const INTEGRATIONS: &[Integration] = &[
-    builtin::zookeeper::INTEGRATION,
-    builtin::hdfs::INTEGRATION,
-    builtin::rdbms::INTEGRATION,
-    builtin::hms::INTEGRATION,
-    builtin::impala::INTEGRATION,
-    builtin::kudu::INTEGRATION,
-    builtin::proxy::INTEGRATION,
-    builtin::keepalived::INTEGRATION,
-    builtin::dns::INTEGRATION,
-    builtin::sites::INTEGRATION,
-    builtin::workloads::INTEGRATION,
-    builtin::yarn::INTEGRATION,
-    builtin::kerberos::INTEGRATION,
-    builtin::hiveserver2::INTEGRATION,
-    builtin::kafka::INTEGRATION,
-    builtin::etcd::INTEGRATION,
-    builtin::kubernetes::INTEGRATION,
-    builtin::hbase::INTEGRATION,
-    builtin::elasticsearch::INTEGRATION,
-    builtin::cache_journal::INTEGRATION,
-    builtin::pbft::INTEGRATION,
-    builtin::predictor::INTEGRATION,
-    builtin::stateless::INTEGRATION,
-    builtin::raft_zookeeper::INTEGRATION,
-    builtin::external::INTEGRATION,
+    zookeeper::INTEGRATION,
+    hdfs::INTEGRATION,
+    rdbms::INTEGRATION,
+    hms::INTEGRATION,
+    impala::INTEGRATION,
+    kudu::INTEGRATION,
+    proxy::INTEGRATION,
+    keepalived::INTEGRATION,
+    dns::INTEGRATION,
+    sites::INTEGRATION,
+    workloads::INTEGRATION,
+    yarn::INTEGRATION,
+    kerberos::INTEGRATION,
+    hiveserver2::INTEGRATION,
+    kafka::INTEGRATION,
+    etcd::INTEGRATION,
+    kubernetes::INTEGRATION,
+    hbase::INTEGRATION,
+    elasticsearch::INTEGRATION,
+    cache_journal::INTEGRATION,
+    pbft::INTEGRATION,
+    predictor::INTEGRATION,
+    stateless::INTEGRATION,
+    raft_zookeeper::INTEGRATION,
+    external::INTEGRATION,
 ];
 
 /// Joins one slice of each system into an array at compile time. `$any` is any value of its type.
@@ -93,11 +125,11 @@ const CONSEQUENCES: &[Rule] = &joined!(|one| one.consequences, (|_| None) as Rul
 
 /// Their designs are labelled in every result, and never recommended.
 const HYPOTHETICAL: &[System] = &[
-    builtin::cache_journal::INTEGRATION.system,
-    builtin::pbft::INTEGRATION.system,
-    builtin::predictor::INTEGRATION.system,
-    builtin::stateless::INTEGRATION.system,
-    builtin::raft_zookeeper::INTEGRATION.system,
+    cache_journal::INTEGRATION.system,
+    pbft::INTEGRATION.system,
+    predictor::INTEGRATION.system,
+    stateless::INTEGRATION.system,
+    raft_zookeeper::INTEGRATION.system,
 ];
 
 inventory::submit!(Rules(CONSEQUENCES));
@@ -125,31 +157,12 @@ inventory::submit!(BuiltinFacts {
 });
 
 inventory::submit!(&crate::server_state::Builtin as &dyn hadr_status::Inspector);
-inventory::submit!(hadr_status::delivery::CopyFinders(&[
-    hadr_hbase::copy_specs,
-    hadr_hdfs::copy_specs,
-    hadr_hms::copy_specs,
-    hadr_kudu::copy_specs,
-    hadr_rdbms::copy_specs,
-    crate::copies::mirrors::copy_specs,
-]));
-
-/// The rule families of each crate that has any. New ones go at the end, since SARIF output
-/// refers to rules by index.
-const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
-
-/// Every registered rule family, in documentation order.
-pub fn check_families() -> impl Iterator<Item = &'static Family> {
-    CHECKS.iter().copied().flatten()
-}
-
-/// Runs every registered check rule on a design.
-pub fn check(design: &Design<'_>) -> CheckReport {
-    hadr_check::check_with(design, check_families())
-}
+inventory::submit!(hadr_status::delivery::CopyFinders(&[|population| {
+    ranked(|system| system.copy_specs).flat_map(|find| find(population)).collect()
+}]));
 
 /// The rows of one table of all systems, in registration order.
-pub(crate) fn rows<T: 'static>(
+pub fn rows<T: 'static>(
     table: fn(&Integration) -> &'static [T],
 ) -> impl Iterator<Item = &'static T> {
     INTEGRATIONS.iter().flat_map(table)
@@ -170,4 +183,11 @@ pub fn role(name: &str) -> Option<&'static RoleInfo> {
 
 pub fn service(name: &str) -> Option<&'static Service> {
     rows(|system| system.services).find(|service| service.name == name)
+}
+
+/// The rows of a table in which each follows its rank. Equal ranks keep their order.
+pub fn ranked<T>(
+    table: fn(&Integration) -> &'static [(u16, T)],
+) -> impl Iterator<Item = &'static T> {
+    sorted_rows(table, |(rank, _)| *rank).into_iter().map(|(_, row)| row)
 }

@@ -6,7 +6,8 @@ use hadr_campaign::Services;
 use hadr_core::model::{ServiceSpec, System};
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 
-use super::{ALL, HYPOTHETICAL, INTEGRATIONS, Integration, rows};
+use crate::integration::Integration;
+use crate::{ALL, HYPOTHETICAL, INTEGRATIONS, rows};
 
 /// Reads `builtin/PATH` from the repository, because the root package embeds these files.
 struct Builtin;
@@ -101,5 +102,22 @@ fn descriptions_agree_with_the_hypothetical_systems() {
         for role in system.roles.iter().copied().flatten() {
             assert_eq!(role.meaning.contains("hypothetical"), is_listed, "{}", role.name);
         }
+    }
+}
+
+#[test]
+fn descriptors_name_existing_rules() {
+    let all = crate::check_families().flat_map(|family| family.rules);
+    let ids = BTreeSet::from_iter(all.map(|rule| rule.id));
+
+    let pairs = rows(|system| system.counting_rules)
+        .chain(rows(|system| system.breaking_rules))
+        .chain(rows(|system| system.observed));
+    let named = pairs
+        .map(|(rule, _)| *rule)
+        .chain(rows(|system| system.causes).map(|cause| cause.rule))
+        .chain(rows(|system| system.storage).filter_map(|storage| storage.own_rule));
+    for id in named {
+        assert!(ids.contains(id), "{id}");
     }
 }

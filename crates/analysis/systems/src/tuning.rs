@@ -3,7 +3,9 @@
 //! The values are limits chosen for hosts that normally respond within milliseconds. None of these
 //! settings affects quorums, durability or the fencing methods.
 
-use hadr_check::Design;
+use hadr_check::{CheckReport, Design};
+use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::reader::raw_settings::EffectiveValue;
 
 /// Settings that are changed together.
 pub struct Tuning {
@@ -18,8 +20,15 @@ pub struct Tuning {
     pub caution: &'static str,
     /// The daemons that these values would take for failed after a shorter pause.
     pub pauses: &'static [Pause],
-    /// Whether upstream's advice allows the values for this cluster.
-    pub is_allowed: fn(&Design<'_>) -> bool,
+    /// Whether the values are safe for this cluster, given its findings.
+    pub is_allowed: fn(&Design<'_>, &CheckReport) -> bool,
+    /// Whether the keys have any effect on a daemon of `role`.
+    pub concerns: fn(&Design<'_>, &ProcessSpec) -> bool,
+    /// The value of a key that decides how the failure of this daemon is handled. Another process
+    /// may be the one that reads it.
+    pub value: fn(&Design<'_>, &ProcessSpec, &str) -> EffectiveValue,
+    /// A key whose number is raised instead, to make up for the change of an earlier key.
+    pub raised_key: Option<&'static str>,
 }
 
 impl Tuning {
@@ -31,7 +40,10 @@ impl Tuning {
         effect: "",
         caution: "",
         pauses: &[],
-        is_allowed: |_| true,
+        is_allowed: |_, _| true,
+        concerns: |_, _| true,
+        value: |design, daemon, key| design.effective_value(daemon, key),
+        raised_key: None,
     };
 }
 
@@ -44,10 +56,6 @@ pub struct Pause {
     pub role: &'static str,
     pub seconds: [u64; 4],
 }
-
-pub const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";
-/// The one number that is raised, so that clients with a shorter backoff wait as long as before.
-pub const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 
 /// Least risky first.
 pub fn tunings() -> impl Iterator<Item = &'static Tuning> + Clone {

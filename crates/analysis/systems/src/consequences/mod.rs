@@ -3,30 +3,31 @@
 //! A rule applies only if a process that clients use has lost all of a dependency, or its quorum.
 //! Losing one of several redundant servers must not lengthen a run. A delay is an upper bound.
 
-pub(crate) mod disks;
-pub(crate) mod hdfs;
-pub(crate) mod kerberos;
-pub(crate) mod leases;
+pub(crate) mod sessions;
 
+use hadr_core::engine::config::Config;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Placed;
 use hadr_runner::pending::{Consequence, Situation};
 use hadr_scenario::warm_up::duration_of;
 
 /// A trend that takes longer to do harm is assumed to be noticed and corrected.
-const TREND_MAX: SimDuration = SimDuration::from_secs(7 * 86_400);
+pub(crate) const TREND_MAX: SimDuration = SimDuration::from_secs(7 * 86_400);
 
-fn latest(delays: impl Iterator<Item = SimDuration>, what: &'static str) -> Option<Consequence> {
+pub(crate) fn latest(
+    delays: impl Iterator<Item = SimDuration>,
+    what: &'static str,
+) -> Option<Consequence> {
     delays.max().map(|delay| Consequence::after(delay, what))
 }
 
 /// The servers of a role that a process uses.
-fn servers<'a>(now: &Situation<'a>, role: &'a str, user: &'a Placed) -> Vec<&'a Placed> {
+pub(crate) fn servers<'a>(now: &Situation<'a>, role: &'a str, user: &'a Placed) -> Vec<&'a Placed> {
     now.population.serving_or_first(role, user.group.as_deref())
 }
 
 /// Whether the process uses an ensemble of this role, but reaches no member that has a quorum.
-fn lacks_ensemble<'a>(now: &Situation<'a>, role: &'a str, user: &'a Placed) -> bool {
+pub(crate) fn lacks_ensemble<'a>(now: &Situation<'a>, role: &'a str, user: &'a Placed) -> bool {
     let members = servers(now, role, user);
     let has_quorum = |member: &Placed| {
         let peers = members.iter().filter(|peer| now.reaches(member, peer) && now.can_write(peer));
@@ -36,9 +37,13 @@ fn lacks_ensemble<'a>(now: &Situation<'a>, role: &'a str, user: &'a Placed) -> b
 }
 
 /// The value of a key that its crate does not export.
-fn setting(now: &Situation<'_>, placed: &Placed, name: &str) -> Option<SimDuration> {
+pub(crate) fn setting(now: &Situation<'_>, placed: &Placed, name: &str) -> Option<SimDuration> {
     let family = now.registry.role(&placed.built_by)?.family;
     let sections = now.registry.sections().filter(|section| section.family == family);
     let key = sections.flat_map(|section| section.keys).find(|key| key.name() == name)?;
-    duration_of(*key, &hdfs::config(placed))
+    duration_of(*key, &config(placed))
+}
+
+pub(crate) fn config(placed: &Placed) -> Config {
+    placed.config.clone().scoped(placed.group.as_deref(), Some(&placed.name))
 }

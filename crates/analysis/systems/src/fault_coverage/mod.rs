@@ -94,8 +94,6 @@ pub(crate) struct Declaration {
     pub(crate) defaults: &'static [(&'static [Family], Coverage)],
     /// The first that applies replaces the default.
     pub(crate) exceptions: &'static [Exception],
-    /// Roles, each with what the real daemon does on a disk that is nearly full from the start.
-    pub(crate) watermarks: &'static [(&'static str, &'static str)],
 }
 
 impl Declaration {
@@ -120,13 +118,6 @@ fn coverage(plan: &Plan<'_>, fault: &Fault, process: &ProcessSpec) -> Option<Cov
     exception.map(|one| one.coverage).or_else(|| declared.default_for(family))
 }
 
-fn passed_watermark(scenario: &Scenario, daemon: &ProcessSpec) -> Option<&'static str> {
-    let space = scenario.disk_space(&scenario.topology.hosts[daemon.host].name)?;
-    let mut watermarks = crate::rows(|system| system.coverage.watermarks);
-    let (_, effect) = watermarks.find(|(role, _)| *role == daemon.built_by)?;
-    (space.capacity.saturating_sub(space.used) <= space.capacity / 20 * 3).then_some(effect)
-}
-
 /// A surge is injected into clients, but it is their servers that may be overloaded.
 fn affects(plan: &Plan<'_>, fault: &Fault, daemon: &ProcessSpec) -> bool {
     let Kind::Surge { .. } = fault.kind else { return plan.hits(fault, daemon) };
@@ -147,9 +138,8 @@ pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
             let kind = fault.kind.name();
             affects(&plan, fault, daemon).then_some((kind, effect))
         });
-        let by_usage = passed_watermark(scenario, daemon).map(|it| ("disk.used", it));
 
-        for gap in by_faults.chain(by_usage) {
+        for gap in by_faults {
             let role = daemon.built_by.as_str();
             match found.iter_mut().find(|(known, _)| *known == gap) {
                 Some((_, roles)) if roles.contains(&role) => {}

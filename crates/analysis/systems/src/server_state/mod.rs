@@ -1,7 +1,6 @@
 //! Knows which stores and servers each built-in service depends on.
 
 mod dependencies;
-pub(crate) mod hdfs;
 pub(crate) mod servers;
 pub(crate) mod stores;
 

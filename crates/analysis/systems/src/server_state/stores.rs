@@ -6,8 +6,6 @@ use hadr_status::{Access, Outlook, Probe, ShardProbe, Shortfall, Store, View, Wa
 use super::servers::{Servers, abridged};
 
 pub(crate) const DATANODE: &str = "datanode";
-pub(crate) const REGION_SERVER: &str = "hbase-regionserver";
-pub(crate) const TSERVER: &str = "kudu-tserver";
 
 /// A store and the processes that access it.
 pub(crate) type Use<'a> = (Store, Vec<&'a Placed>);

@@ -4,50 +4,26 @@
 //! warning applies to every run of the scenario.
 
 mod copies;
-mod databases;
-mod distcp;
-mod elasticsearch;
-mod hadoop;
-mod hbase;
-mod hive;
-mod kafka;
-mod kubernetes;
-mod plan;
-mod resources;
-mod routing;
+pub(crate) mod plan;
 pub mod scripts;
 #[cfg(test)]
-mod tests;
-mod yarn;
+pub(crate) mod tests;
 
 use hadr_scenario::model::Scenario;
 
 pub(crate) use self::plan::Plan;
 
-struct Rule {
-    applies: fn(&Plan<'_>) -> bool,
-    warning: &'static str,
+pub(crate) struct Simplification {
+    /// The position of its warning, among those of all systems.
+    pub(crate) rank: u16,
+    pub(crate) applies: fn(&Plan<'_>) -> bool,
+    pub(crate) warning: &'static str,
 }
 
 /// Returns one warning for each simplification that the scenario meets.
 pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
     let plan = Plan::of(scenario);
-    let rules = [
-        scripts::RULES,
-        hadoop::RULES,
-        distcp::RULES,
-        databases::RULES,
-        routing::RULES,
-        resources::RULES,
-        kafka::RULES,
-        yarn::RULES,
-        kubernetes::RULES,
-        elasticsearch::RULES,
-        hbase::RULES,
-        hive::RULES,
-    ]
-    .into_iter()
-    .flatten();
-    let met = rules.filter(|rule| (rule.applies)(&plan));
+    let rules = crate::sorted_rows(|system| system.simplifications, |rule| rule.rank);
+    let met = rules.into_iter().filter(|rule| (rule.applies)(&plan));
     met.map(|rule| rule.warning.to_string()).chain(copies::warning(&plan)).collect()
 }

@@ -24,7 +24,7 @@ impl<'a> Plan<'a> {
     }
 
     /// The processes that `role` implements: a PostgreSQL server is not a `database` here.
-    pub(super) fn all(&self, role: &'static str) -> impl Iterator<Item = &'a ProcessSpec> {
+    pub(crate) fn all(&self, role: &'static str) -> impl Iterator<Item = &'a ProcessSpec> {
         self.processes().filter(move |process| process.built_by == role)
     }
 
@@ -46,7 +46,7 @@ impl<'a> Plan<'a> {
     }
 
     /// The faults whose target can include the process.
-    pub(super) fn faults_on(&self, process: &ProcessSpec) -> impl Iterator<Item = &'a Fault> {
+    pub(crate) fn faults_on(&self, process: &ProcessSpec) -> impl Iterator<Item = &'a Fault> {
         self.scenario.faults.iter().filter(move |fault| self.hits(fault, process))
     }
 
@@ -68,13 +68,13 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether a fault can hit the process while it is active or primary.
-    pub(super) fn fails_while_active(&self, process: &ProcessSpec) -> bool {
+    pub(crate) fn fails_while_active(&self, process: &ProcessSpec) -> bool {
         self.faults_on(process)
             .any(|fault| is_failure(fault) && !self.selects(fault, Role::Standby))
     }
 
     /// Whether the fault's target is a selector for the holders of this role.
-    pub(super) fn selects(&self, fault: &Fault, role: Role) -> bool {
+    pub(crate) fn selects(&self, fault: &Fault, role: Role) -> bool {
         let group =
             if let Group::Beside { whom, .. } = &fault.target.of { whom } else { &fault.target.of };
         let Group::Selector(name) = group else { return false };
@@ -107,7 +107,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether a partition can separate the two processes' hosts.
-    pub(super) fn separates(&self, fault: &Fault, one: &ProcessSpec, other: &ProcessSpec) -> bool {
+    pub(crate) fn separates(&self, fault: &Fault, one: &ProcessSpec, other: &ProcessSpec) -> bool {
         let Some(cuts) = self.cuts(fault) else { return false };
         one.host != other.host && (cuts(one.host, other.host) || cuts(other.host, one.host))
     }
@@ -141,7 +141,7 @@ impl<'a> Plan<'a> {
     /// Whether the process can start again while `enough(size)` servers of a role are down.
     ///
     /// Servers that one fault ends together with the process count, since they may start later.
-    pub(super) fn may_start_without(
+    pub(crate) fn may_start_without(
         &self,
         process: &ProcessSpec,
         role: &'static str,
@@ -158,7 +158,7 @@ impl<'a> Plan<'a> {
     }
 
     /// A selector counts as containing every process of its role.
-    pub(super) fn contains(&self, group: &Group, process: &ProcessSpec) -> bool {
+    pub(crate) fn contains(&self, group: &Group, process: &ProcessSpec) -> bool {
         let topology = &self.scenario.topology;
         let host = &topology.hosts[process.host];
         let rack = &topology.racks[host.rack];
@@ -211,11 +211,11 @@ pub(crate) const fn majority(size: usize) -> usize {
     size / 2 + 1
 }
 
-pub(super) const fn ends(fault: &Fault) -> bool {
+pub(crate) const fn ends(fault: &Fault) -> bool {
     !matches!(fault.until, End::Never | End::Tolerated)
 }
 
-pub(super) fn may_outlast(fault: &Fault, limit: SimDuration) -> bool {
+pub(crate) fn may_outlast(fault: &Fault, limit: SimDuration) -> bool {
     match (&fault.kind, &fault.until) {
         (Kind::Restart { down: duration, .. }, _) | (_, End::After(duration)) => limit < *duration,
         (_, End::Act) => false,
@@ -223,7 +223,7 @@ pub(super) fn may_outlast(fault: &Fault, limit: SimDuration) -> bool {
     }
 }
 
-pub(super) const fn is_crash(fault: &Fault) -> bool {
+pub(crate) const fn is_crash(fault: &Fault) -> bool {
     matches!(
         fault.kind,
         Kind::Kill
@@ -237,11 +237,11 @@ pub(super) const fn is_crash(fault: &Fault) -> bool {
     )
 }
 
-pub(super) const fn is_pause(fault: &Fault) -> bool {
+pub(crate) const fn is_pause(fault: &Fault) -> bool {
     matches!(fault.kind, Kind::Stop | Kind::Freeze)
 }
 
-pub(super) const fn is_partition(fault: &Fault) -> bool {
+pub(crate) const fn is_partition(fault: &Fault) -> bool {
     matches!(
         fault.kind,
         Kind::Silence
@@ -255,4 +255,17 @@ pub(super) const fn is_partition(fault: &Fault) -> bool {
 /// Whether the fault can make its target unavailable.
 pub(crate) const fn is_failure(fault: &Fault) -> bool {
     is_crash(fault) || is_pause(fault) || is_partition(fault)
+}
+
+pub(crate) fn has_limited_disk(plan: &Plan<'_>, role: &'static str) -> bool {
+    let hosts = &plan.scenario.topology.hosts;
+    plan.all(role).any(|process| plan.scenario.disk_space(&hosts[process.host].name).is_some())
+}
+
+pub(crate) fn is_power_cycle(fault: &Fault) -> bool {
+    fault.kind == Kind::PowerLoss && ends(fault)
+}
+
+pub(crate) fn may_fail_over(plan: &Plan<'_>, role: &'static str) -> bool {
+    plan.all(role).any(|server| plan.fails_while_active(server))
 }

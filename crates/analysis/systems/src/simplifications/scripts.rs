@@ -1,125 +1,17 @@
-//! User scripts, which the models do not run: warns about assumed outcomes, and lists the faults
-//! that the fuzzer can inject into them.
+//! User scripts, which the models do not run.
 
-use hadr_hdfs::fencing::methods::{Line, always_fails, lines, script_name};
-use hadr_hdfs::fencing::script::CHANGE;
-use hadr_hdfs::keys::failover::{DFS_HA_FENCING_METHODS, HADR_FENCING_SHELL_OUTCOMES};
-use hadr_rdbms::masterha_keys::{HADR_POWER_OFF, MASTER_IP_FAILOVER_SCRIPT, SHUTDOWN_SCRIPT};
-use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec, Scenario};
+use hadr_scenario::model::Scenario;
 
-use super::Rule;
 use super::plan::Plan;
 
-const MHA: &str = "masterha-manager";
+pub use crate::hdfs::scripts::fencing_faults;
 
-pub(super) const RULES: &[Rule] = &[
-    Rule {
-        applies: |plan| {
-            plan.commands(CHANGE.name).next().is_none()
-                && has_assumed_script(plan)
-                && may_fail_over(plan, "namenode")
-        },
-        warning: FENCING,
-    },
-    Rule { applies: has_unused_outcome, warning: UNUSED_OUTCOME },
-    Rule {
-        applies: |plan| assumes_shutdown(plan) && may_fail_over(plan, "database"),
-        warning: SHUTDOWN,
-    },
-];
-
-const FENCING: &str = "the fencing script is assumed to succeed and to stop nothing; if it can \
-                       fail, hang, kill or power off, set hadr.fencing.shell.outcomes";
-const UNUSED_OUTCOME: &str = "a line of hadr.fencing.shell.outcomes applies to no script in \
-                              dfs.ha.fencing.methods; name its program, or its whole command";
-const SHUTDOWN: &str = "MHA's shutdown_script is assumed to power off an unreachable primary; set \
-                        hadr.masterha.power-off to the time that takes, or to 0 if it cannot";
-const ADDRESS: &str = "MHA's master_ip_failover_script is assumed to move the virtual IP; to test \
-                       its failure, set master_ip_failover_script to \"\"";
+/// Whether a design relies on the assumed outcome of a script, and the warning if so.
+pub(crate) type ScriptAssumption = (fn(&Plan<'_>) -> bool, &'static str);
 
 /// The warnings for a fuzzing campaign, in which any process can fail.
 pub fn fuzzing_warnings(scenario: &Scenario) -> Vec<&'static str> {
     let plan = Plan::of(scenario);
-    let moves_address = |mha| !plan.setting(mha, MASTER_IP_FAILOVER_SCRIPT).is_empty();
-    let all = [
-        (has_assumed_script(&plan), FENCING),
-        (has_unused_outcome(&plan), UNUSED_OUTCOME),
-        (assumes_shutdown(&plan), SHUTDOWN),
-        (plan.all(MHA).any(moves_address), ADDRESS),
-    ];
-    all.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
-}
-
-/// The commands that make fencing scripts fail or hang for a time. Empty without such a script.
-pub fn fencing_faults(scenario: &Scenario) -> Vec<(String, Vec<String>)> {
-    let plan = Plan::of(scenario);
-    if fencers(&plan).all(|fencer| scripts(&plan, fencer).is_empty()) {
-        return Vec::new();
-    }
-    // A failover needs up to a minute to reach fencing, so the longer time usually includes it.
-    let faults = [["failure", "20s"], ["failure", "90s"], ["hang", "20s"], ["hang", "90s"]];
-    faults.map(|words| (CHANGE.name.to_string(), words.map(str::to_string).into())).into()
-}
-
-fn may_fail_over(plan: &Plan<'_>, role: &'static str) -> bool {
-    plan.all(role).any(|server| plan.fails_while_active(server))
-}
-
-fn fencers<'a>(plan: &Plan<'a>) -> impl Iterator<Item = &'a ProcessSpec> {
-    plan.all("zkfc").chain(plan.all("haadmin"))
-}
-
-/// The commands and classes that `fencer` may run.
-fn commands(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
-    let group = fencer.group.as_deref().unwrap_or(DEFAULT_GROUP);
-    let mut commands = Vec::new();
-    // The key's suffix names the NameNode to be fenced.
-    for namenode in plan.all("namenode").filter(|namenode| namenode.group == fencer.group) {
-        let config = plan.scenario.settings.config_of(fencer);
-        let methods = config.scoped(Some(group), Some(&namenode.name)).get(DFS_HA_FENCING_METHODS);
-        for line in lines(&methods).flatten() {
-            let (Line::Shell(command) | Line::Class(command)) = line else { continue };
-            commands.push(command.trim().to_string());
-        }
-    }
-    commands
-}
-
-/// The commands other than `true` and `false`.
-fn scripts(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
-    let no_ops = ["true", "/bin/true", "/usr/bin/true", "exit 0"];
-    let mut scripts = commands(plan, fencer);
-    scripts.retain(|command| !no_ops.contains(&command.as_str()) && !always_fails(command));
-    scripts
-}
-
-/// The commands and programs whose outcome the scenario states.
-fn listed(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
-    let outcomes = plan.setting(fencer, HADR_FENCING_SHELL_OUTCOMES);
-    let rows = outcomes.lines().filter_map(|outcome| outcome.rsplit_once("=>"));
-    rows.map(|(command, _)| command.trim().to_string()).collect()
-}
-
-fn applies_to(listed: &str, command: &str) -> bool {
-    listed == command || listed == script_name(command)
-}
-
-fn has_assumed_script(plan: &Plan<'_>) -> bool {
-    fencers(plan).any(|fencer| {
-        let listed = listed(plan, fencer);
-        scripts(plan, fencer).iter().any(|script| !listed.iter().any(|it| applies_to(it, script)))
-    })
-}
-
-fn has_unused_outcome(plan: &Plan<'_>) -> bool {
-    let commands = Vec::from_iter(fencers(plan).flat_map(|fencer| commands(plan, fencer)));
-    let mut listed = fencers(plan).flat_map(|fencer| listed(plan, fencer));
-    listed.any(|listed| !commands.iter().any(|command| applies_to(&listed, command)))
-}
-
-fn assumes_shutdown(plan: &Plan<'_>) -> bool {
-    plan.all(MHA).any(|mha| {
-        !plan.setting(mha, SHUTDOWN_SCRIPT).is_empty()
-            && plan.scenario.settings.config_of(mha).explicit_setting(HADR_POWER_OFF).is_none()
-    })
+    let assumptions = crate::rows(|system| system.script_assumptions);
+    assumptions.filter(|(applies, _)| applies(&plan)).map(|(_, warning)| *warning).collect()
 }

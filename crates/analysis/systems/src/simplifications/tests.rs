@@ -5,18 +5,18 @@ use crate::tests::read_scenario;
 
 /// A built-in scenario with overrides and faults.
 #[derive(Clone, Debug)]
-pub(super) struct Case {
+pub(crate) struct Case {
     file: &'static str,
     sets: Vec<String>,
     faults: Vec<String>,
 }
 
-pub(super) const fn case(file: &'static str) -> Case {
+pub(crate) const fn case(file: &'static str) -> Case {
     Case { file, sets: Vec::new(), faults: Vec::new() }
 }
 
 impl Case {
-    pub(super) fn set(&self, set: &str) -> Case {
+    pub(crate) fn set(&self, set: &str) -> Case {
         Case { sets: [&self.sets[..], &[set.to_string()]].concat(), ..self.clone() }
     }
 
@@ -25,7 +25,7 @@ impl Case {
         Case { faults: [&self.faults[..], &[fault]].concat(), ..self.clone() }
     }
 
-    pub(super) fn fault(&self, kind: &str, target: &str, duration: &str) -> Case {
+    pub(crate) fn fault(&self, kind: &str, target: &str, duration: &str) -> Case {
         let end = if duration == "never" { "until" } else { "for" };
         self.with(&format!("kind = '{kind}', target = '{target}', {end} = '{duration}'"))
     }
@@ -39,7 +39,7 @@ impl Case {
 
     /// Asserts that this case has the warning and that the similar cases do not.
     #[track_caller]
-    pub(super) fn warns(&self, text: &str, unlike: &[Case]) {
+    pub(crate) fn warns(&self, text: &str, unlike: &[Case]) {
         let warns = |case: &Case| case.warnings().iter().any(|warning| warning.contains(text));
         assert!(warns(self), "{self:?}");
         unlike.iter().for_each(|other| assert!(!warns(other), "{other:?}"));
@@ -219,12 +219,6 @@ fn kubernetes_has_no_liveness_probes_and_frees_no_space() {
     );
     let full = |target| cluster.fault("disk-full", target, "1m");
     full("kubelet").warns("frees no space", &[full("etcd")]);
-}
-
-#[test]
-fn elasticsearch_moves_no_shards() {
-    let cluster = case("architectures/elasticsearch/elasticsearch");
-    cluster.set("disk={capacity='100g',used='50g'}").warns("high watermark", &[cluster]);
 }
 
 #[test]

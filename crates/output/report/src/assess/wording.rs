@@ -251,25 +251,12 @@ pub(super) fn pause_cost(assessment: &ClusterAssessment<'_>) -> Option<String> {
 
 /// The operator's name for the system behind a service, such as `HDFS` for `hdfs-meta-write`.
 pub(super) fn system(assessment: &ClusterAssessment<'_>, service: &str) -> String {
-    const SYSTEMS: [(&str, &str); 13] = [
-        ("hdfs-", "HDFS"),
-        ("zk-", "ZooKeeper"),
-        ("hms-", "the Hive Metastore"),
-        ("sql-", "Impala"),
-        ("hive-", "HiveServer2"),
-        ("hbase-", "HBase"),
-        ("yarn-", "YARN"),
-        ("kafka-", "Kafka"),
-        ("kudu-", "Kudu"),
-        ("es-", "Elasticsearch"),
-        ("etcd-", "etcd"),
-        ("kube-", "Kubernetes"),
-        ("kerberos-", "Kerberos"),
-    ];
     // A database alone is probed through a Metastore that the user does not have.
     let servers = assessment.inspection.source.coverage().inventory.servers;
     let lacks_hive = servers.iter().any(|it| it.role == "metastore" && it.stand_in.is_some());
-    match SYSTEMS.iter().find(|(start, _)| service.starts_with(start)) {
+    match hadr_systems::rows(|system| system.service_owners)
+        .find(|(start, _)| service.starts_with(start))
+    {
         Some(("hms-", _)) if lacks_hive => "the database",
         Some((_, name)) => name,
         None => service,
@@ -288,9 +275,9 @@ pub(super) fn systems<'a>(
 
 /// Starts a sentence, unless with a key or a program whose name is in lower case.
 pub(super) fn capitalised(text: &str) -> String {
-    let programs = ["etcd", "sshfence", "keepalived", "impalad", "catalogd", "statestored"];
+    let mut programs = hadr_systems::rows(|system| system.lower_case_names);
     let first = text.split([' ', '\'']).next().unwrap_or_default();
-    if first.contains(['.', '_']) || programs.contains(&first) {
+    if first.contains(['.', '_']) || programs.any(|program| *program == first) {
         return text.to_string();
     }
     let mut chars = text.chars();

@@ -57,7 +57,7 @@ fn finding(Mistake { finding, places }: &Mistake<'_>) -> Value {
             "advice": repro.advice,
         })),
         "proof": finding.proof.as_ref().map(proof),
-        "tried": finding.rule.tried(),
+        "tried": hadr_systems::observed(finding.rule),
     })
 }
 
@@ -162,7 +162,7 @@ mod tests {
     fn message_includes_reproduction_result() {
         let as_written = Observation { seen: true, what: "not recovered".into(), sets: Vec::new() };
         let finding = Finding {
-            rule: hadr_check::FAMILIES[0].rules[0],
+            rule: check_families().next().unwrap().rules[0],
             at: None,
             wrote: None,
             consequence: "It ends.".into(),

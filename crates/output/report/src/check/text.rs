@@ -65,7 +65,7 @@ fn paragraph(Mistake { finding, places }: &Mistake<'_>, paint: Paint) -> String 
     if let Some(proof) = &finding.proof {
         text.push_str(&row("proof", &proof_text(finding, proof), Lines::Wrapped));
     }
-    if let Some(outcome) = finding.rule.tried() {
+    if let Some(outcome) = hadr_systems::observed(finding.rule) {
         text.push_str(&row("tested", &format!("On the real software: {outcome}."), Lines::Wrapped));
     }
     text

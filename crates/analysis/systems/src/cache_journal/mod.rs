@@ -1,0 +1,42 @@
+//! Ties the edit log in a cache to hadr's commands.
+
+use crate::checks::Headcount;
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, SlowDisk};
+use crate::fault_coverage::common::{BASIC, BUFFERED, DISK, LIGHT, except, is_set, unsynced};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::integration::{Integration, RoleInfo};
+use crate::quorum_size::Voters;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    headcounts: &[Headcount::new(60, "redis", "cache server")],
+    voters: &[Voters::all("redis-sentinel")],
+    roles: &[RoleInfo::new("redis", "cache server"), RoleInfo::new("redis-sentinel", "Sentinel")],
+    ..Integration::of(hadr_research::cache_journal::system::SYSTEM, COVERAGE)
+};
+
+const UNSYNCED: Condition = unsynced(|plan, _, daemon| {
+    !is_set(plan, daemon, "appendonly", "yes") || !is_set(plan, daemon, "appendfsync", "always")
+});
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Dns, Load], Modelled),
+        (
+            &[Clock],
+            NotModelled("real Redis timers use the wall clock, and a jump suspends Sentinel"),
+        ),
+    ],
+    exceptions: &[
+        except(&["redis-sentinel"], &[Load], LIGHT),
+        except(
+            &["redis"],
+            &[FullDisk],
+            NotModelled("a real server rejects writes after a failed save"),
+        )
+        .only(UNSYNCED),
+        except(&["redis"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+    ],
+};

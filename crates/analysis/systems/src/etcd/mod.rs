@@ -1,0 +1,92 @@
+//! Ties etcd to hadr's commands.
+
+pub(crate) mod rules;
+
+use hadr_campaign::{Facts, Services};
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_status::View;
+
+use crate::causes::{Cause, Harm};
+use crate::checks::Headcount;
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{Failure, HANG, HOST, PARTITION};
+use crate::fault_coverage::Coverage::Modelled;
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, Load};
+use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC, NO_CPU, RESOLVED_AGAIN};
+use crate::integration::{Integration, RoleInfo, Service};
+use crate::known_bugs::KnownBugs;
+use crate::quorum_size::Voters;
+use crate::server_state::servers::{Check, Servers, disk};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    audit: Some(hadr_etcd::existing_data::audit),
+    services: SERVICES,
+    facts: FACTS,
+    known_bugs: &[KnownBugs { rank: 50, role: "etcd", fixes: &[&[hadr_etcd::FIX]] }],
+    rule_families: &[(170, rules::FAMILY)],
+    masking_rules: &[&rules::INVALID_TIMERS],
+    headcounts: &[Headcount::new(240, "etcd", "etcd member")],
+    voters: &[Voters::all("etcd")],
+    roles: &[RoleInfo::new("etcd", "etcd member").shared()],
+    dependencies: &[Step { rank: 130, add: add_to_graph }],
+    failures: FAILURES,
+    causes: &[Cause::new(330, "etcd/quorum-in-one-domain", "etcd", Harm::Outage)],
+    service_owners: &[("etcd-", "etcd")],
+    lower_case_names: &["etcd"],
+    ..Integration::of(hadr_etcd::system::SYSTEM, COVERAGE)
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("etcd", |finder, _, group| vec![finder.alone("etcd", group)])],
+    ..Facts::NONE
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Load], NO_CPU),
+        (&[Dns], RESOLVED_AGAIN),
+        (&[Clock], MONOTONIC),
+    ],
+    exceptions: &[],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("etcd-read", needs),
+    Service::new("etcd-shared", needs),
+    Service::new("etcd-write", needs).probed(3, "500ms"),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(420, "etcd leader host loss", "etcd", "etcd-leader", HOST),
+    Failure::new(430, "etcd leader hang", "etcd", "etcd-leader", HANG),
+    Failure::new(440, "etcd leader partition", "etcd-client", "etcd-leader", PARTITION),
+];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let groups = builder.design.groups("etcd");
+    let server = builder.design.of_role("kube-apiserver").next();
+    for (group, members) in &groups {
+        let needs = [builder.quorum(majority(members), members)];
+        let node = builder.service(&qualified("etcd", *group, groups.len()), &needs);
+        if builder.etcd.is_none() || server.is_some_and(|one| one.group.as_deref() == *group) {
+            builder.etcd = Some(node);
+        }
+    }
+}
+
+pub(crate) fn needs(view: &dyn View, user: &Placed) -> Check {
+    let servers = Servers::of(view, user, "etcd");
+    servers.any()?;
+    servers.quorum()?;
+    servers.disks()?;
+    // A follower forwards requests to its leader.
+    servers.through(|server| {
+        Servers::of(view, server, "etcd")
+            .leader(Role::Leader)?
+            .map_or(Ok(()), |one| disk(view, one))
+    })
+}

@@ -1,0 +1,91 @@
+//! Ties external programs to hadr's commands.
+
+use hadr_campaign::{Facts, Services};
+use hadr_core::engine::SimDuration;
+use hadr_core::history::EventName;
+use hadr_core::model::Placed;
+use hadr_core::model::programs::EXTERNAL_ROLE;
+use hadr_external::keys::{FENCING_TOKEN, MAX_OVERLAP, PERIODIC};
+use hadr_external::system::{NEW_WRITER, SERVICE, SYSTEM, WRITE_APPLIED, WRITE_REJECTED};
+use hadr_scenario::Scenario;
+use hadr_status::View;
+
+use crate::fault_coverage::Coverage::Modelled;
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, Load};
+use crate::fault_coverage::common::{BASIC, DISK, NO_CPU, RESOLVED_AGAIN};
+use crate::integration::{Exemption, Integration, Service};
+use crate::notes::NoteKind;
+use crate::server_state::servers::{Check, Servers, may_end};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    services: &[Service::new(SERVICE, needs)],
+    facts: FACTS,
+    notes: &[(NoteKind::Risk, |scenario, _| stated_limits(scenario))],
+    exempt: &[("external", Exemption::Tool)],
+    ..Integration::of(SYSTEM, COVERAGE)
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("protected", |finder, _, group| {
+        vec![finder.alone("external", group)]
+    })
+    .labelled(110, "External programs", "external")],
+    ..Facts::NONE
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Load], NO_CPU),
+        (&[Dns], RESOLVED_AGAIN),
+        (&[Clock], Modelled),
+    ],
+    exceptions: &[],
+};
+
+/// A leader whose last write is more recent is still at work.
+const WRITE_INTERVAL_MAX: SimDuration = SimDuration::from_secs(10);
+
+/// The writes of a deposed leader that the scenario declares to be no violation.
+fn stated_limits(scenario: &Scenario) -> Vec<String> {
+    let programs = scenario.topology.processes.iter().filter(|it| it.built_by == EXTERNAL_ROLE);
+    let limits = programs.flat_map(|program| {
+        let config = scenario.settings.config_of(program);
+        let no_token = (!config.get(FENCING_TOKEN)).then(|| {
+            "without a fencing token, a leader that was paused, or a write that was delayed, can \
+             still act after the successor; neither counts as a violation"
+                .to_string()
+        });
+        let overlap = Some(config.get(MAX_OVERLAP)).filter(|overlap| !overlap.is_zero());
+        let overlap = overlap.map(|overlap| {
+            format!("two running leaders may both write for up to {}", hadr_text::exact(overlap))
+        });
+        no_token.into_iter().chain(overlap)
+    });
+    limits.collect()
+}
+
+fn needs(view: &dyn View, resource: &Placed) -> Check {
+    let programs = Servers::of(view, resource, "external");
+    let has_written = |store: &Placed| {
+        let last = view.last_event(store.process, EventName::named(WRITE_APPLIED));
+        last.is_some_and(|last| view.world().now() <= last + WRITE_INTERVAL_MAX)
+    };
+    if has_written(resource) || programs.reachable().any(has_written) {
+        return Ok(());
+    }
+    programs.any()?;
+    Servers::of(view, resource, "zookeeper").quorum()?;
+    let names = Vec::from_iter(programs.reachable().map(|program| program.name.as_str()));
+    let last = |event| view.last_event(resource.process, EventName::named(event));
+    let hint = match resource.config.get(PERIODIC) {
+        _ if last(NEW_WRITER) < last(WRITE_REJECTED) => {
+            "; the resource has rejected a token that is lower than an earlier one"
+        }
+        true => "; if a leader writes only when it takes over, set hadr.external.periodic = false",
+        false => "",
+    };
+    may_end(format!("an accepted write from a leader (running: {}{hint})", names.join(", ")))
+}

@@ -1,0 +1,164 @@
+//! The delayed consequences of faults in HDFS.
+
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Placed;
+use hadr_core::rpc::hadoop_ipc_keys::IPC_CLIENT_RPC_TIMEOUT_MS;
+use hadr_faults::Kind;
+use hadr_hdfs::keys;
+use hadr_hdfs::keys::DFS_NAMENODE_RESOURCE_DU_RESERVED;
+use hadr_hdfs::router::keys as router_keys;
+use hadr_hdfs::router::options::{has_local_store, monitors};
+use hadr_runner::pending::{Consequence, Situation};
+
+use crate::consequences::{TREND_MAX, config, lacks_ensemble, latest, servers, setting};
+
+const NAMENODE: &str = "namenode";
+const DATANODE: &str = "datanode";
+/// A connection timeout and the longest sleep between two failover attempts, rounded up.
+const ATTEMPT_OVERHEAD: SimDuration = SimDuration::from_secs(45);
+
+/// The active NameNode of each nameservice.
+pub(crate) fn actives<'a>(now: &Situation<'a>) -> impl Iterator<Item = &'a Placed> {
+    now.population.of_role(NAMENODE).filter(|namenode| {
+        let active = now.active(NAMENODE, namenode.group.as_deref());
+        now.is_up(namenode) && active.is_some_and(|active| active.process == namenode.process)
+    })
+}
+
+fn can_log_edits(now: &Situation<'_>, namenode: &Placed) -> bool {
+    let has_quorum = |role: &str| {
+        let members = now.population.serving(role, namenode.group.as_deref());
+        let usable = members.iter().filter(|one| now.reaches(namenode, one) && now.can_write(one));
+        let too_few = match role {
+            // Any member may be the master, which exits at its next write.
+            "redis" if !members.iter().all(|one| now.can_write(one)) => return false,
+            "redis" => 0,
+            "pbft-replica" => members.len() * 2 / 3,
+            _ => members.len() / 2,
+        };
+        members.is_empty() || too_few < usable.count()
+    };
+    now.can_write(namenode)
+        && ["journalnode", "filer", "redis", "pbft-replica"].into_iter().all(has_quorum)
+}
+
+/// An active that logs no edits finds its journal gone only when a standby asks it to roll.
+pub(crate) fn edit_log_roll(now: &Situation<'_>) -> Option<Consequence> {
+    let delays = actives(now)
+        .filter(|one| now.is_exposed(one) && !can_log_edits(now, one))
+        .map(config)
+        .map(|config| {
+            config.get(keys::DFS_HA_LOG_ROLL_PERIOD)
+                + config.get(keys::DFS_HA_TAIL_EDITS_PERIOD)
+                + config.get(keys::DFS_QJOURNAL_START_SEGMENT_TIMEOUT_MS)
+        });
+    latest(delays, "the next log roll of a NameNode that cannot write its edit log")
+}
+
+/// Clients use a DataNode that sends no heartbeats until the NameNode declares it dead. That loses
+/// a block only if all its replicas are on such nodes.
+pub(crate) fn dead_datanodes(now: &Situation<'_>) -> Option<Consequence> {
+    let delays = actives(now).filter_map(|namenode| {
+        let (all, config) = (servers(now, DATANODE, namenode), config(namenode));
+        let silent = Vec::from_iter(all.iter().filter(|one| !now.reaches(one, namenode)));
+        let replicas = config.get(keys::DFS_REPLICATION).min(all.len() as u64);
+        let hides_loss =
+            replicas <= silent.len() as u64 && silent.iter().any(|one| now.is_exposed(one));
+
+        // The expiry is two recheck intervals and ten heartbeats, and is checked once per interval.
+        hides_loss.then(|| {
+            config.get(keys::DFS_NAMENODE_HEARTBEAT_RECHECK_INTERVAL).times(3)
+                + config.get(keys::DFS_HEARTBEAT_INTERVAL).times(11)
+        })
+    });
+    latest(delays, "the expiry of DataNodes that cannot reach their NameNode")
+}
+
+/// A router serves from its cache until that is stale, or until a refresh drops an expired record.
+pub(crate) fn router_expiry(now: &Situation<'_>) -> Option<Consequence> {
+    let is_faulty = |router: &Placed| {
+        // Records expire by the wall clocks of two routers.
+        let is_skewed = |kind: &Kind| matches!(kind, Kind::ClockJump { .. } | Kind::Typo { .. });
+        now.faults_on(router).any(is_skewed)
+            || !has_local_store(&router.config) && lacks_ensemble(now, "zookeeper", router)
+    };
+    let is_registered = |namenode: &Placed| {
+        now.population.of_role("router").any(|router| {
+            let is_local = router.host == namenode.host;
+            monitors(&router.config, namenode.group.as_deref(), &namenode.name, is_local)
+                && now.reaches(router, namenode)
+                && !is_faulty(router)
+        })
+    };
+
+    let routers = now.exposed("router");
+    let stale = routers.filter(|router| is_faulty(router) || !actives(now).all(is_registered));
+    let delays = stale.map(|Placed { config, .. }| {
+        let expirations = [router_keys::MEMBERSHIP_EXPIRATION, router_keys::SAFEMODE_EXPIRATION];
+        let [membership, cache] = expirations.map(|key| config.get(key));
+        membership.max(cache) + config.get(router_keys::CACHE_TTL)
+    });
+    latest(delays, "the expiry of the routers' records of the NameNodes")
+}
+
+/// If the writer cannot create a file, returns how long it retries.
+pub(crate) fn failing_create(now: &Situation<'_>, writer: &Placed) -> Option<SimDuration> {
+    let own = *servers(now, NAMENODE, writer).first()?;
+    let follows_name = now.population.of_role("namenode-name").next().is_some();
+    let can_create = |namenode: &Placed| {
+        let stores = |datanode: &Placed| {
+            now.reaches(datanode, namenode)
+                && now.reaches(writer, datanode)
+                && now.can_write(datanode)
+        };
+        (follows_name || namenode.group == own.group)
+            && now.reaches(writer, namenode)
+            && can_log_edits(now, namenode)
+            && servers(now, DATANODE, namenode).into_iter().any(stores)
+    };
+
+    let config = config(own);
+    // A call without a timeout never fails.
+    let timeout = Some(config.get(IPC_CLIENT_RPC_TIMEOUT_MS)).filter(|it| *it != SimDuration::MAX);
+    let attempt = timeout.unwrap_or_default() + ATTEMPT_OVERHEAD;
+    (!actives(now).any(can_create))
+        .then(|| attempt.times(config.get(keys::DFS_CLIENT_FAILOVER_MAX_ATTEMPTS)))
+}
+
+pub(crate) fn stream_roll(now: &Situation<'_>) -> Option<Consequence> {
+    let writers = now.exposed("hdfs-stream-client");
+    let blocked = writers.filter(|writer| failing_create(now, writer).is_some());
+    let delays = blocked.filter_map(|writer| setting(now, writer, "hadr.stream.roll-interval"));
+    latest(delays, "a streaming writer's next file roll, which fails without HDFS")
+}
+
+/// Edits are purged only after a checkpoint, and PostgreSQL keeps its WAL for an absent standby.
+pub(crate) fn unpurged_logs(now: &Situation<'_>) -> Option<Consequence> {
+    // Whether each peer works.
+    let peers = |server: &Placed, role: &str| {
+        let all = now.population.of_group(role, server.group.as_deref());
+        let others = all.filter(|peer| peer.process != server.process);
+        Vec::from_iter(others.map(|peer| now.reaches(peer, server) && now.can_write(peer)))
+    };
+
+    let mut delays = Vec::new();
+    for active in actives(now) {
+        let helpers = [peers(active, "namenode"), peers(active, "secondary-namenode")].concat();
+        if !helpers.is_empty() && !helpers.contains(&true) {
+            let reserved = config(active).get(DFS_NAMENODE_RESOURCE_DU_RESERVED);
+            let journal = servers(now, "journalnode", active);
+            delays.extend(now.time_to_fill(active, reserved));
+            delays.extend(journal.into_iter().filter_map(|node| now.time_to_fill(node, 0)));
+        }
+    }
+    for server in now.exposed("database").filter(|server| server.built_by == "postgresql") {
+        if peers(server, "database").contains(&false) {
+            delays.extend(now.time_to_fill(server, 0));
+        }
+    }
+
+    // The first full disk changes the rates of the others. A tenth is added for varying load.
+    let first = delays.into_iter().filter(|delay| *delay <= TREND_MAX).min();
+    let delay = first.map(|delay| delay.scaled(11, 10));
+    latest(delay.into_iter(), "a disk could fill with logs that are no longer purged")
+}

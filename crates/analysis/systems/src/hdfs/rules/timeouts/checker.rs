@@ -1,0 +1,22 @@
+//! The state shared by the timeout rules of one nameservice.
+
+use hadr_check::reproduction::Workload;
+use hadr_check::{Design, Reproduction, Symptom};
+use hadr_core::engine::time::SimDuration;
+
+use crate::hdfs::analysis::timeouts::secs;
+use crate::hdfs::nameservices::Nameservice;
+
+/// The default in Hadoop 3.
+pub(super) const SESSION_DEFAULT: SimDuration = secs(10);
+
+pub(super) struct TimeoutChecker<'a> {
+    pub(super) design: &'a Design<'a>,
+    pub(super) service: &'a Nameservice<'a>,
+}
+
+impl TimeoutChecker<'_> {
+    pub(super) fn repro(&self, description: &str, fault: String, symptom: Symptom) -> Reproduction {
+        Reproduction::new(description, Workload::Writers(self.service.name), &[fault], symptom)
+    }
+}

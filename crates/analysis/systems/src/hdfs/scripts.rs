@@ -1,0 +1,80 @@
+//! Fencing scripts, which the model does not run: their assumed outcomes, and the faults that the
+//! fuzzer can inject into them.
+
+use hadr_hdfs::fencing::methods::{Line, always_fails, lines, script_name};
+use hadr_hdfs::fencing::script::CHANGE;
+use hadr_hdfs::keys::failover::{DFS_HA_FENCING_METHODS, HADR_FENCING_SHELL_OUTCOMES};
+use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec, Scenario};
+
+use crate::simplifications::plan::Plan;
+use crate::simplifications::scripts::ScriptAssumption;
+
+pub(super) const FENCING: &str = "the fencing script is assumed to succeed and to stop nothing; if it can \
+                       fail, hang, kill or power off, set hadr.fencing.shell.outcomes";
+pub(super) const UNUSED_OUTCOME: &str = "a line of hadr.fencing.shell.outcomes applies to no script in \
+                              dfs.ha.fencing.methods; name its program, or its whole command";
+pub(super) const ASSUMPTIONS: &[ScriptAssumption] =
+    &[(has_assumed_script, FENCING), (has_unused_outcome, UNUSED_OUTCOME)];
+
+/// The commands that make fencing scripts fail or hang for a time. Empty without such a script.
+pub fn fencing_faults(scenario: &Scenario) -> Vec<(String, Vec<String>)> {
+    let plan = Plan::of(scenario);
+    if fencers(&plan).all(|fencer| scripts(&plan, fencer).is_empty()) {
+        return Vec::new();
+    }
+    // A failover needs up to a minute to reach fencing, so the longer time usually includes it.
+    let faults = [["failure", "20s"], ["failure", "90s"], ["hang", "20s"], ["hang", "90s"]];
+    faults.map(|words| (CHANGE.name.to_string(), words.map(str::to_string).into())).into()
+}
+
+fn fencers<'a>(plan: &Plan<'a>) -> impl Iterator<Item = &'a ProcessSpec> {
+    plan.all("zkfc").chain(plan.all("haadmin"))
+}
+
+/// The commands and classes that `fencer` may run.
+fn commands(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
+    let group = fencer.group.as_deref().unwrap_or(DEFAULT_GROUP);
+    let mut commands = Vec::new();
+    // The key's suffix names the NameNode to be fenced.
+    for namenode in plan.all("namenode").filter(|namenode| namenode.group == fencer.group) {
+        let config = plan.scenario.settings.config_of(fencer);
+        let methods = config.scoped(Some(group), Some(&namenode.name)).get(DFS_HA_FENCING_METHODS);
+        for line in lines(&methods).flatten() {
+            let (Line::Shell(command) | Line::Class(command)) = line else { continue };
+            commands.push(command.trim().to_string());
+        }
+    }
+    commands
+}
+
+/// The commands other than `true` and `false`.
+fn scripts(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
+    let no_ops = ["true", "/bin/true", "/usr/bin/true", "exit 0"];
+    let mut scripts = commands(plan, fencer);
+    scripts.retain(|command| !no_ops.contains(&command.as_str()) && !always_fails(command));
+    scripts
+}
+
+/// The commands and programs whose outcome the scenario states.
+fn listed(plan: &Plan<'_>, fencer: &ProcessSpec) -> Vec<String> {
+    let outcomes = plan.setting(fencer, HADR_FENCING_SHELL_OUTCOMES);
+    let rows = outcomes.lines().filter_map(|outcome| outcome.rsplit_once("=>"));
+    rows.map(|(command, _)| command.trim().to_string()).collect()
+}
+
+fn applies_to(listed: &str, command: &str) -> bool {
+    listed == command || listed == script_name(command)
+}
+
+pub(super) fn has_assumed_script(plan: &Plan<'_>) -> bool {
+    fencers(plan).any(|fencer| {
+        let listed = listed(plan, fencer);
+        scripts(plan, fencer).iter().any(|script| !listed.iter().any(|it| applies_to(it, script)))
+    })
+}
+
+pub(super) fn has_unused_outcome(plan: &Plan<'_>) -> bool {
+    let commands = Vec::from_iter(fencers(plan).flat_map(|fencer| commands(plan, fencer)));
+    let mut listed = fencers(plan).flat_map(|fencer| listed(plan, fencer));
+    listed.any(|listed| !commands.iter().any(|command| applies_to(&listed, command)))
+}

@@ -1,0 +1,128 @@
+//! Ties HiveServer2 to hadr's commands.
+
+pub(crate) mod rollout;
+pub(crate) mod rules;
+pub(crate) mod simplifications;
+
+use hadr_campaign::{Facts, Finder, Group, Services, Store};
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};
+use hadr_status::View;
+
+use crate::causes::{Cause, Harm};
+use crate::checks::Headcount;
+use crate::consequences::sessions::Session;
+use crate::dependencies::{Builder, Step};
+use crate::failures::{CRASH, Failure, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC, NO_CPU, STATELESS, except};
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::server_state::servers::{Check, Servers};
+use crate::server_state::stores::files_of;
+use crate::{hdfs, hms, zookeeper};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    sessions: &[Session {
+        holder: "hiveserver2",
+        server: "hiveserver2",
+        ensemble: "zookeeper",
+        timeout_key: "hive.zookeeper.session.timeout",
+    }],
+    services: SERVICES,
+    facts: FACTS,
+    simplifications: simplifications::ALL,
+    rule_families: &[(150, rules::FAMILY)],
+    counting_rules: &[("hiveserver2/one-server", "hiveserver2")],
+    headcounts: &[Headcount::new(120, "hiveserver2", "HiveServer2 instance")],
+    sole_servers: &[|design| Vec::from_iter(rules::sole_server(design))],
+    roles: &[
+        RoleInfo::new("hiveserver2", "HiveServer2").shared(),
+        RoleInfo::new("hiveserver2-proxy", "HiveServer2 proxy"),
+    ],
+    exempt: &[("hiveserver2-name", Exemption::Address)],
+    dependencies: &[Step { rank: 90, add: add_to_graph }],
+    failures: FAILURES,
+    causes: &[Cause::new(260, "hiveserver2/one-server", "hiveserver2", Harm::Outage)],
+    restarts: rollout::DAEMONS,
+    service_owners: &[("hive-", "HiveServer2")],
+    ..Integration::of(hadr_hiveserver2::system::SYSTEM, COVERAGE)
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("hive", recovery_stores).using(&["hdfs", "hms"]).labelled(
+        30,
+        "HiveServer2",
+        "hiveserver2",
+    )],
+    ..Facts::NONE
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (&[LostFiles], STATELESS),
+        (
+            &[SlowDisk, FullDisk],
+            NotModelled("real sessions and queries need local scratch directories"),
+        ),
+        (&[Load], NO_CPU),
+        (&[Dns], Modelled),
+        (&[Clock], NotModelled("real sessions and operations expire by the wall clock")),
+    ],
+    exceptions: &[
+        except(&["hiveserver2-proxy", "hiveserver2-name"], DISK, STATELESS),
+        except(&["hiveserver2-proxy", "hiveserver2-name"], &[Clock], MONOTONIC),
+    ],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("hive-query", |view, client| needs(view, client, false))
+        .using(|view, client| files_of(view, client, "hiveserver2"))
+        .probed(3, "3s"),
+    Service::new("hive-ddl", |view, client| needs(view, client, true))
+        .using(hms::stores)
+        .probed(2, "5s"),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(200, "HiveServer2 crash", "hiveserver2", "busiest-hiveserver2", CRASH),
+    Failure::new(210, "HiveServer2 host loss", "hiveserver2", "busiest-hiveserver2", HOST),
+    Failure::host_of(220, "HiveServer2 proxy loss", "hiveserver2-proxy"),
+];
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    let Some(first) = builder.design.of_role("hiveserver2").next() else { return };
+    let discovery =
+        builder.design.effective_value(first, "hive.server2.support.dynamic.service.discovery");
+    let zookeeper = builder.ensembles.values().next().copied().filter(|_| discovery.text == "true");
+    let endpoint =
+        builder.any("hiveserver2-proxy").or(zookeeper).or_else(|| builder.quorum(1, &[first]));
+
+    let kerberos = builder.kerberos_if(first, "hive.server2.authentication", "kerberos");
+    let needs = [builder.any("hiveserver2"), endpoint, kerberos, builder.metastore];
+    builder.service("HiveServer2", &needs);
+}
+
+fn needs(view: &dyn View, client: &Placed, creates_tables: bool) -> Check {
+    Servers::of(view, client, "hiveserver2-proxy").any()?;
+    let servers = Servers::of(view, client, "hiveserver2");
+    servers.through(|server| hms::needs(view, server, creates_tables))?;
+    if servers.all.iter().any(|server| server.config.get(DISCOVERY)) {
+        zookeeper::needs(view, client)?;
+        if servers.all.iter().all(|server| server.config.get(ACTIVE_PASSIVE)) {
+            servers.leader(Role::Active)?;
+        }
+    }
+    Ok(())
+}
+
+fn recovery_stores<'a>(finder: Finder<'a>, service: &str, group: Group<'a>) -> Vec<Store> {
+    let tables = hms::recovery_store(finder, group);
+    match service {
+        "hive-ddl" | "hive-describe" => vec![tables],
+        _ => vec![tables, hdfs::copies::store(finder, service, group, true)],
+    }
+}

@@ -1,0 +1,36 @@
+//! Ties keepalived and LVS to hadr's commands.
+
+pub(crate) mod rules;
+pub(crate) mod simplifications;
+
+use crate::failures::Failure;
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, Load};
+use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC, STATELESS};
+use crate::integration::{Exemption, Integration, RoleInfo};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    simplifications: simplifications::ALL,
+    roles: &[RoleInfo::new("metastore-lvs", "LVS director")],
+    exempt: &[
+        ("metastore-address", Exemption::Address),
+        ("metastore-keepalived", Exemption::Address),
+    ],
+    failures: FAILURES,
+    lower_case_names: &["keepalived"],
+    ..Integration::of(hadr_sites::routing::keepalived::SYSTEM, COVERAGE)
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, STATELESS),
+        (&[Load], NotModelled("a starved daemon sends advertisements late, and loses its address")),
+        (&[Dns], Modelled),
+        (&[Clock], MONOTONIC),
+    ],
+    exceptions: &[],
+};
+
+const FAILURES: &[Failure] = &[Failure::host_of(380, "LVS director loss", "metastore-lvs")];

@@ -1,0 +1,164 @@
+//! Ties Kudu to hadr's commands.
+
+pub(crate) mod consequences;
+pub(crate) mod simplifications;
+
+use hadr_campaign::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
+use hadr_core::engine::config::Unit;
+use hadr_core::history::Role;
+use hadr_core::model::Placed;
+use hadr_status::{Access, View};
+use petgraph::graph::NodeIndex;
+
+use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::failures::{Failure, HOST};
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{
+    BASIC, BUFFERED, CORRUPTED, DISK, MONOTONIC, NO_CPU, SCHEDULED, except, unsynced,
+};
+use crate::fault_coverage::{Condition, Declaration};
+use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::quorum_size::Voters;
+use crate::server_state::servers::{Check, Servers};
+use crate::server_state::stores::{Shards, shard_probe, uses};
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    audit: Some(hadr_kudu::existing_data::audit),
+    consequences: &[consequences::tablet_locations],
+    services: SERVICES,
+    shards: &[Shards {
+        role: TSERVER,
+        units: "Kudu tablets",
+        repair: |_| "a majority of the replicas",
+        probe: |view, store| Some(Box::new(shard_probe(view, store))),
+    }],
+    copy_specs: &[(40, hadr_kudu::copy_specs)],
+    facts: FACTS,
+    simplifications: simplifications::ALL,
+    voters: &[Voters::all("kudu-master")],
+    roles: &[
+        RoleInfo::new("kudu-master", "Kudu master"),
+        RoleInfo::new("kudu-tserver", "tablet server"),
+    ],
+    exempt: &[("kudu-master-name", Exemption::Address), ("kudu-backup", Exemption::Background)],
+    dependencies: &[Step { rank: 70, add: add_as_store }, Step { rank: 120, add: add_to_graph }],
+    failures: FAILURES,
+    service_owners: &[("kudu-", "Kudu")],
+    ..Integration::of(hadr_kudu::system::SYSTEM, COVERAGE)
+};
+
+const FACTS: Facts = Facts {
+    services: &[Services::new("kudu", |finder, _, group| vec![recovery_store(finder, group)])
+        .labelled(50, "Kudu", TSERVER)],
+    links: &[(20, |links| links.add_stretched_clusters("Kudu", TSERVER)), (21, add_backups)],
+    ..Facts::NONE
+};
+
+pub(crate) const TSERVER: &str = "kudu-tserver";
+
+const UNSYNCED: Condition =
+    unsynced(|plan, _, daemon| !plan.setting(daemon, hadr_kudu::keys::LOG_FORCE_FSYNC_ALL));
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (DISK, Modelled),
+        (&[Load], NO_CPU),
+        (&[Dns], NotModelled("real peers and clients resolve the name again, and fail")),
+        (&[Clock], NotModelled("real servers reject timestamps or exit if their clock is wrong")),
+    ],
+    exceptions: &[
+        except(
+            &["kudu-master", "kudu-tserver"],
+            &[LostFiles],
+            NotModelled("a real replica can fail to start; the model only shortens its log"),
+        )
+        .only(CORRUPTED),
+        except(&["kudu-master", "kudu-tserver"], &[SlowDisk], BUFFERED).only(UNSYNCED),
+        except(
+            &["kudu-master", "kudu-tserver"],
+            &[FullDisk],
+            NotModelled("a real server exits when it cannot append to its log"),
+        )
+        .only(UNSYNCED),
+        except(&["kudu-backup"], &[Clock], SCHEDULED),
+        except(&["kudu-master-name"], &[Clock], MONOTONIC),
+    ],
+};
+
+const SERVICES: &[Service] = &[
+    Service::new("kudu-upsert", needs)
+        .using(|view, client| uses(view, TSERVER, Access::Replicated, vec![client])),
+    Service::new("kudu-shared", needs)
+        .using(|view, client| uses(view, TSERVER, Access::Replicated, vec![client])),
+];
+
+const FAILURES: &[Failure] = &[
+    Failure::new(310, "Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
+    Failure::new(320, "tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
+];
+
+/// As the Metastore's store, Kudu must precede it.
+fn add_as_store(builder: &mut Builder<'_>) {
+    if builder.metastore_system() == Some("kudu") {
+        builder.metastore = add_clusters(builder);
+    }
+}
+
+fn add_to_graph(builder: &mut Builder<'_>) {
+    if builder.metastore_system() != Some("kudu") {
+        add_clusters(builder);
+    }
+}
+
+/// Returns the first cluster.
+fn add_clusters(builder: &mut Builder<'_>) -> Option<NodeIndex> {
+    let mut first = None;
+    let groups = builder.design.groups("kudu-master");
+    for (group, masters) in &groups {
+        let servers = builder.design.of_role("kudu-tserver");
+        let servers = Vec::from_iter(servers.filter(|one| one.group.as_deref() == *group));
+        let needs = [masters, &servers].map(|members| builder.quorum(majority(members), members));
+        first.get_or_insert(builder.service(&qualified("Kudu", *group, groups.len()), &needs));
+    }
+    first
+}
+
+pub(crate) fn needs(view: &dyn View, user: &Placed) -> Check {
+    let servers = Servers::of(view, user, TSERVER);
+    servers.any()?;
+    servers.disks()?;
+    let masters = Servers::of(view, user, "kudu-master");
+    if masters.holder(Role::Leader).is_none() {
+        masters.any()?;
+        masters.quorum()?;
+    }
+    masters.leader(Role::Leader).map(drop)
+}
+
+pub(crate) fn recovery_store(finder: Finder<'_>, group: Group<'_>) -> Store {
+    let links = Vec::from_iter(finder.of_role("kudu-backup").filter_map(|job| {
+        // A job whose source is its own cluster runs only for a failback.
+        let source = finder.setting(job, "hadr.kudu-backup.source");
+        let to = finder.group(job);
+        let mut groups = finder.of_role("kudu-master").map(|master| finder.group(master));
+        let from = groups.find(|it| *it != to && (source.is_empty() || *it == Some(&source)))?;
+        Some(Link { from, to, schedule: Some(finder.schedule(job, "hadr.kudu-backup")?) })
+    }));
+    finder.replicated("kudu", &finder.failover_order("kudu-master", group), &links, |group| {
+        vec![finder.serving("kudu-master", group), finder.serving(TSERVER, group)]
+    })
+}
+
+/// A job whose source is its own cluster is for failback, and matches no master here.
+fn add_backups(links: &mut Links<'_>) {
+    for job in links.of_role("kudu-backup") {
+        let name = links.setting(job, "hadr.kudu-backup.source");
+        let mut others = links.of_role("kudu-master").filter(|it| group(it) != group(job));
+        let source = others.find(|master| name.is_empty() || group(master) == name);
+        let interval_s = links.seconds(job, "hadr.kudu-backup.interval", Unit::Millis);
+        let mode = Mode::Periodic(interval_s.unwrap_or(3_600));
+        links.add("Kudu", [source, links.first("kudu-master", group(job))], mode);
+    }
+}

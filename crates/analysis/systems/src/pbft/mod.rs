@@ -1,0 +1,21 @@
+//! Ties the PBFT journal to hadr's commands.
+
+use crate::checks::Headcount;
+use crate::fault_coverage::Coverage::Modelled;
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, Load};
+use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC};
+use crate::integration::{Integration, RoleInfo};
+use crate::quorum_size::Voters;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    headcounts: &[Headcount::new(50, "pbft-replica", "PBFT replica")],
+    voters: &[Voters { fix: "Run four or seven replicas.", ..Voters::all("pbft-replica") }],
+    roles: &[RoleInfo::new("pbft-replica", "PBFT replica")],
+    ..Integration::of(hadr_research::pbft::system::SYSTEM, COVERAGE)
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[BASIC, (DISK, Modelled), (&[Dns, Load], Modelled), (&[Clock], MONOTONIC)],
+    exceptions: &[],
+};

@@ -1,0 +1,197 @@
+//! Where the model of MySQL, MariaDB and PostgreSQL is simpler than the real software.
+
+use hadr_core::engine::config::KeySpec;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::history::Role;
+use hadr_faults::{Fault, Kind};
+use hadr_rdbms::keys;
+use hadr_rdbms::postgres_keys::patroni;
+use hadr_scenario::model::ProcessSpec;
+
+use super::scripts::{SHUTDOWN, assumes_shutdown};
+use crate::simplifications::Simplification;
+use crate::simplifications::plan::{Plan, is_failure, may_fail_over, may_outlast};
+
+pub(super) const ALL: &[Simplification] = &[
+    Simplification {
+        rank: 30,
+        applies: |plan| assumes_shutdown(plan) && may_fail_over(plan, "database"),
+        warning: SHUTDOWN,
+    },
+    Simplification {
+        rank: 130,
+        applies: emulates_row_store,
+        warning: "the Metastore runs on a relational database without transactions \
+                  (hms-autocommit), not on Kudu or HBase",
+    },
+    Simplification {
+        rank: 140,
+        applies: restarts_writable_replica,
+        warning: "a restarted database replica stays read-only in the model; without read_only = \
+                  ON, a real one accepts writes",
+    },
+    Simplification {
+        rank: 150,
+        applies: promotes_lagging_replica,
+        warning: "with delayed promotion, real Orchestrator promotes none of several lagging \
+                  MariaDB replicas; the model promotes one",
+    },
+    Simplification {
+        rank: 160,
+        applies: promotes_last_semi_sync_replica,
+        warning: "a promoted database does not wait for a semi-synchronous replica in the model; \
+                  a real one can block for rpl_semi_sync_master_timeout",
+    },
+    Simplification {
+        rank: 170,
+        applies: rejoins_group,
+        warning: "a restarted Group Replication member retries until it rejoins; a real one that \
+                  is still listed needs an operator",
+    },
+    Simplification {
+        rank: 180,
+        applies: old_primary_keeps_address,
+        warning: "the database's virtual IP moves for all clients at once; a real former primary \
+                  can keep it and acknowledge writes that are then lost",
+    },
+    Simplification {
+        rank: 190,
+        applies: watchdog_spares_host,
+        warning: "Patroni's watchdog ends only PostgreSQL in the model; a real one also resets \
+                  the other daemons on that host",
+    },
+];
+
+const MYSQL: &str = "database";
+const POSTGRESQL: &str = "postgresql";
+const ADDRESS: &str = "database-address";
+
+fn is_on(plan: &Plan<'_>, server: &ProcessSpec, key: &KeySpec<&'static str>) -> bool {
+    ["ON", "1"].contains(&plan.setting(server, key).as_str())
+}
+
+fn is_group_member(plan: &Plan<'_>, server: &ProcessSpec) -> bool {
+    !plan.setting(server, keys::GROUP_NAME).is_empty()
+}
+
+/// Each MySQL server that starts as a primary, with its replicas.
+fn replica_sets<'a>(plan: &Plan<'a>) -> Vec<(&'a ProcessSpec, Vec<&'a ProcessSpec>)> {
+    let mut sets: Vec<(&ProcessSpec, Vec<_>)> = Vec::new();
+    for server in plan.all(MYSQL).filter(|server| !is_group_member(plan, server)) {
+        match sets.iter_mut().find(|(primary, _)| primary.group == server.group) {
+            Some((_, replicas)) => replicas.push(server),
+            None => sets.push((server, Vec::new())),
+        }
+    }
+    sets
+}
+
+fn can_promote(plan: &Plan<'_>) -> bool {
+    [POSTGRESQL, "database-manager", "masterha-manager", "site-failover"]
+        .into_iter()
+        .any(|role| plan.has(role))
+        || plan.commands("database-promote").next().is_some()
+}
+
+fn restarts_writable_replica(plan: &Plan<'_>) -> bool {
+    let restarts = |server| {
+        !is_on(plan, server, keys::READ_ONLY)
+            && plan
+                .faults_on(server)
+                .any(|fault| plan.restarts(fault, server) && !plan.selects(fault, Role::Active))
+    };
+    let demotes = plan.commands("database-demote").next().is_some();
+    (plan.has("database-proxy") || !plan.has(ADDRESS))
+        && replica_sets(plan).into_iter().any(|(primary, replicas)| {
+            replicas.into_iter().chain(demotes.then_some(primary)).any(restarts)
+        })
+}
+
+fn promotes_lagging_replica(plan: &Plan<'_>) -> bool {
+    let has_surge = plan.scenario.faults.iter().any(|it| matches!(it.kind, Kind::Surge { .. }));
+    let slows =
+        |fault: &Fault| matches!(fault.kind, Kind::Slow { .. } | Kind::DiskStall | Kind::DiskFull);
+    let may_lag = |replica: &&ProcessSpec| {
+        let config = plan.scenario.settings.config_of(replica);
+        config.profile() != keys::MYSQL_8_4
+            && (has_surge
+                || config.written(keys::HADR_APPLY_WORK.name).is_some()
+                || plan.faults_on(replica).any(slows))
+    };
+    plan.all("database-manager").any(|manager| plan.setting(manager, keys::DELAY_PROMOTION))
+        && replica_sets(plan).into_iter().any(|(primary, replicas)| {
+            plan.fails_while_active(primary) && 1 < replicas.into_iter().filter(may_lag).count()
+        })
+}
+
+/// A wait of under a minute lengthens the failover, but does not defeat it.
+fn promotes_last_semi_sync_replica(plan: &Plan<'_>) -> bool {
+    can_promote(plan)
+        && replica_sets(plan).into_iter().any(|(primary, replicas)| {
+            let [replica] = replicas[..] else { return false };
+            is_on(plan, replica, keys::SEMI_SYNC_ENABLED)
+                && SimDuration::from_secs(60) <= plan.setting(replica, keys::SEMI_SYNC_TIMEOUT)
+                && plan.fails_while_active(primary)
+        })
+}
+
+fn rejoins_group(plan: &Plan<'_>) -> bool {
+    /// Until suspicion, plus the interval at which suspicions are checked.
+    const DETECTION: SimDuration = SimDuration::from_secs(20);
+    plan.all(MYSQL).filter(|server| is_group_member(plan, server)).any(|member| {
+        let listed_for = DETECTION + plan.setting(member, keys::MEMBER_EXPEL_TIMEOUT);
+        plan.faults_on(member)
+            .any(|fault| plan.restarts(fault, member) && !may_outlast(fault, listed_for))
+    })
+}
+
+/// Whether the server's Patroni can fail alone for long enough to lose the leader lock.
+fn loses_patroni(plan: &Plan<'_>, server: &ProcessSpec) -> bool {
+    let name = format!("patroni-{}", server.name);
+    let controller = ProcessSpec { name, role: "patroni".to_string(), ..server.clone() };
+    let margin = plan.setting(server, patroni::TTL).scaled(1, 2);
+    plan.faults_on(&controller).any(|fault| {
+        is_failure(fault)
+            && may_outlast(fault, margin)
+            && !plan.hits(fault, server)
+            && !plan.selects(fault, Role::Standby)
+    })
+}
+
+fn has_watchdog(plan: &Plan<'_>, server: &ProcessSpec) -> bool {
+    plan.setting(server, patroni::WATCHDOG_MODE) == "required"
+}
+
+fn old_primary_keeps_address(plan: &Plan<'_>) -> bool {
+    let is_cut_off_with_clients = |(primary, replicas): (&ProcessSpec, Vec<&ProcessSpec>)| {
+        plan.scenario.faults.iter().filter(|it| !plan.selects(it, Role::Standby)).any(|fault| {
+            let is_apart = |other| plan.separates(fault, primary, other);
+            !replicas.is_empty()
+                && replicas.iter().copied().all(is_apart)
+                && !plan.all("metastore").all(is_apart)
+        })
+    };
+    let is_unfenced = |server| loses_patroni(plan, server) && !has_watchdog(plan, server);
+    plan.has(ADDRESS)
+        && !plan.has("database-proxy")
+        && can_promote(plan)
+        && (replica_sets(plan).into_iter().any(is_cut_off_with_clients)
+            || plan.all(POSTGRESQL).any(is_unfenced))
+}
+
+/// This also tells the user when `hms-on-kudu` has the meaning of the first release.
+fn emulates_row_store(plan: &Plan<'_>) -> bool {
+    let has_transactions = |metastore| {
+        plan.setting(metastore, hadr_hms::keys::RAW_STORE_IMPL).ends_with(".ObjectStore")
+    };
+    plan.scenario.metastore_store().is_none() && !plan.all("metastore").all(has_transactions)
+}
+
+fn watchdog_spares_host(plan: &Plan<'_>) -> bool {
+    plan.all(POSTGRESQL).filter(|server| has_watchdog(plan, server)).any(|server| {
+        let hangs = plan.faults_on(server).any(|fault| fault.kind == Kind::Stop);
+        let mut local = plan.processes().filter(|other| other.host == server.host);
+        (hangs || loses_patroni(plan, server))
+            && local.any(|other| other.name != server.name && other.role != ADDRESS)
+    })
+}

@@ -1,0 +1,42 @@
+//! Describes the restarts that a changed key needs, and the existing state that it does not change.
+
+use crate::config_files::ConfigFile;
+
+/// A file, and the prefixes of some of its keys.
+pub type Keys = (ConfigFile, &'static [&'static str]);
+
+pub(crate) const ALL_KEYS: &[&str] = &[""];
+
+pub(crate) const ANY_ORDER: &str = "in any order";
+pub(crate) const LEADER_LAST: &str = "the leader last, waiting for each to rejoin the quorum";
+pub(crate) const STANDBY_FIRST: &str = "the standby first; fail over to it, then restart the other";
+
+/// Daemons that must be restarted when a key that they read changes.
+pub struct Daemons {
+    /// Their turn, which must follow that of the services that they depend on.
+    pub rank: u16,
+    pub role: &'static str,
+    pub name: &'static str,
+    /// The order among them.
+    pub order: &'static str,
+    pub reads: &'static [Keys],
+    /// Whether a client's copy of the files says nothing about them.
+    pub has_own_files: bool,
+    /// Whether `order` covers other roles too, and so applies to a single daemon.
+    pub spans_roles: bool,
+}
+
+impl Daemons {
+    pub(crate) const PLAIN: Daemons = Daemons {
+        rank: 0,
+        role: "",
+        name: "",
+        order: ANY_ORDER,
+        reads: &[],
+        has_own_files: false,
+        spans_roles: false,
+    };
+}
+
+/// Existing state that an edit of these keys does not change, and what to do about it.
+pub type Limit = (Keys, &'static str);

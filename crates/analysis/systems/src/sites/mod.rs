@@ -1,0 +1,39 @@
+//! Ties site failover to hadr's commands.
+
+pub(crate) mod ineffective_settings;
+pub(crate) mod simplifications;
+
+use crate::fault_coverage::Coverage::{Modelled, NotModelled};
+use crate::fault_coverage::Declaration;
+use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
+use crate::fault_coverage::common::{BASIC, BY_ADDRESS, LIGHT};
+use crate::integration::{Exemption, Integration};
+use crate::notes::NoteKind;
+
+pub(crate) const INTEGRATION: Integration = Integration {
+    simplifications: simplifications::ALL,
+    notes: &[(NoteKind::IgnoredSetting, |scenario, _| ineffective_settings::warnings(scenario))],
+    exempt: &[
+        ("site-failover", Exemption::Tool),
+        ("impala-operations", Exemption::Tool),
+        ("systemctl", Exemption::Tool),
+        ("lease-arbiter", Exemption::Tool),
+        ("tie-breaker", Exemption::Tool),
+        ("gslb", Exemption::Address),
+    ],
+    ..Integration::of(hadr_sites::system::SYSTEM, COVERAGE)
+};
+
+const COVERAGE: Declaration = Declaration {
+    defaults: &[
+        BASIC,
+        (&[LostFiles, Clock], Modelled),
+        (
+            &[SlowDisk, FullDisk],
+            NotModelled("real automation can stall when it cannot record its progress"),
+        ),
+        (&[Load], LIGHT),
+        (&[Dns], BY_ADDRESS),
+    ],
+    exceptions: &[],
+};

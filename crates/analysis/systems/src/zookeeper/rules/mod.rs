@@ -1,0 +1,4 @@
+//! The check rules of ZooKeeper.
+
+pub(crate) mod disks;
+pub(crate) mod voters;

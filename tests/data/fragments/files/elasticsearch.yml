@@ -1,0 +1,5 @@
+cluster:
+  name: a
+  publish:
+    timeout: 1m
+node.name: s1

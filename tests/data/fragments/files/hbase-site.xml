@@ -1,0 +1,3 @@
+<configuration>
+  <property name='hbase.cluster.distributed' value='true'/>
+</configuration>

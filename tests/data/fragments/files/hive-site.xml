@@ -1,0 +1,3 @@
+<configuration>
+  <property name='hive.metastore.uris' value='thrift://master1:9083'/>
+</configuration>

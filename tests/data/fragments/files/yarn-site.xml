@@ -1,0 +1,3 @@
+<configuration>
+  <property name='yarn.resourcemanager.hostname' value='master1'/>
+</configuration>
