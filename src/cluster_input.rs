@@ -3,7 +3,7 @@
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_import::{Inputs, import_paths, is_scenario};
 use hadr_report::command_line::CommandLine;
-use hadr_scenario::{Diagnostic, FileReader, Vocabulary};
+use hadr_scenario::{Diagnostic, FileReader, Override, Vocabulary};
 use hadr_systems::IMPORTERS;
 
 use crate::files::Disk;
@@ -80,7 +80,12 @@ pub(crate) fn inspect(
             (IMPORTED, Some(import.map_err(InspectionError::Import)?))
         }
     };
-    let source =
-        Source { path: path.to_string(), import, sets: sets.to_vec(), vocabulary, files: &Disk };
+    let source = Source {
+        path: path.to_string(),
+        import,
+        sets: Override::all_written(sets),
+        vocabulary,
+        files: &Disk,
+    };
     Inspection::of(source).map_err(InspectionError::Load)
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use hadr_assess::inspection::{Inspection, Source};
 use hadr_campaign::pool::Pool;
-use hadr_check::{CheckReport, Finding, Severity};
+use hadr_check::{CheckReport, Finding, Reproduction, Severity};
 use hadr_core::model::Registry;
 use hadr_import::{ARCHIVE_SEPARATOR, fingerprint};
 use hadr_report::check::{coverage, import_summary, json as check_json, text as check_text};
@@ -15,7 +15,7 @@ use hadr_report::command_line::CommandLine;
 use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
-use hadr_scenario::{SourceSpan, Vocabulary};
+use hadr_scenario::{Override, SourceSpan, Vocabulary};
 
 use super::common::{OutputStyle, SetArgs, print, print_stderr};
 use super::import::UpstreamArgs;
@@ -97,7 +97,7 @@ impl Subject {
     }
 
     /// The command that reproduces a run.
-    fn reproduce(&self, sets: &[String]) -> String {
+    fn reproduce(&self, sets: &[Override]) -> String {
         let Source { path, import, .. } = &self.source;
         let all_sets = self.source.sets.iter().chain(sets);
         let run = CommandLine::new("run").args([path]).options("--set", all_sets).quoted();
@@ -109,13 +109,13 @@ impl Subject {
 
     /// The internal error for a finding that its reproduction scenario does not reproduce.
     fn bug(&self, finding: &Finding) -> Failure {
-        let sets = finding.drill.as_ref().map_or(&[][..], |drill| &drill.sets);
-        Failure::Bug(self.reproduce(sets))
+        let sets = finding.drill.as_ref().map(Reproduction::overrides).unwrap_or_default();
+        Failure::Bug(self.reproduce(&sets))
     }
 
     /// Runs the reproduction scenarios of all findings on all cores.
     fn prove(&self, checked: &mut CheckReport, registry: &Arc<Registry>) -> Outcome {
-        let run = |sets: &[String]| -> Result<Record, String> {
+        let run = |sets: &[Override]| -> Result<Record, String> {
             let (scenario, _) = self.source.load(sets).map_err(|error| error.to_string())?;
             let watch = Watch { story: true, ..Watch::default() };
             let session = Session::open(Arc::new(scenario), registry.clone(), 0, watch)?;

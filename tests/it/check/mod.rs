@@ -15,7 +15,7 @@ use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_report::check::text::severity_id;
 use hadr_runner::{Record, Session, Watch};
-use hadr_scenario::{Document, Loaded, RawSetting, Scenario, Vocabulary, load};
+use hadr_scenario::{Document, Loaded, Override, RawSetting, Scenario, Vocabulary, load};
 use hadr_systems::{IMPORTERS, check, check_families};
 
 use crate::cases::Disk;
@@ -97,8 +97,9 @@ fn proof_failure(
     let Some(finding) = checked.findings.iter().position(|finding| is(&finding)) else {
         return Some(format!("{id}: not found"));
     };
-    let run = |sets: &[String]| -> Result<Record, String> {
-        let (scenario, _) = read(sets)?;
+    let run = |sets: &[Override]| -> Result<Record, String> {
+        // The printed arguments must reproduce the finding too.
+        let (scenario, _) = read(&Vec::from_iter(sets.iter().map(Override::to_string)))?;
         let watch = Watch { story: true, ..Watch::default() };
         Ok(Session::open(Arc::new(scenario), registry.clone(), 7, watch)?.finish())
     };

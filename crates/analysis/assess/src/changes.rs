@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Design, Origin};
 use hadr_core::engine::config::parse_duration;
+use hadr_scenario::Override;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
-use hadr_scenario::serialize::text;
 use hadr_systems::config_files::{ConfigFile, KeyOrigin};
 use hadr_systems::tuning::{Pause, Tuning, tunings};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::fixes::fix;
 
@@ -31,7 +31,12 @@ pub struct Edit {
     /// The user's own file that takes a new key, such as a Compose file.
     pub user_file: Option<String>,
     /// The equivalent `--set` overrides. Empty if no model reads the key.
-    pub(crate) sets: Vec<String>,
+    #[serde(serialize_with = "as_arguments")]
+    pub(crate) sets: Vec<Override>,
+}
+
+fn as_arguments<S: Serializer>(sets: &[Override], to: S) -> Result<S::Ok, S::Error> {
+    to.collect_seq(sets.iter().map(Override::as_str))
 }
 
 /// Edits that are made together.
@@ -50,7 +55,7 @@ pub struct Change {
     pub(crate) pauses: &'static [Pause],
 }
 
-pub(crate) fn overrides(changes: &[Change]) -> Vec<String> {
+pub(crate) fn overrides(changes: &[Change]) -> Vec<Override> {
     changes.iter().flat_map(|change| &change.edits).flat_map(|edit| edit.sets.clone()).collect()
 }
 
@@ -137,10 +142,7 @@ pub(crate) fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Optio
         key: &now.name,
         path,
     })?;
-    let set = format!("config.{}.{}={}", section.name, now.name, text(to));
-    let overruling = design.scenario.settings.overruling(&set);
-    let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={}", text(to))));
-    sets.insert(0, set);
+    let sets = design.with_overrides(&Override::config(section.name, &now.name, to));
     // A default is a bare number, which would not compare with a new value that has a unit.
     let from = now.text.trim();
     let lacks_unit = row.is_span() && from.parse::<u64>().is_ok() && to.ends_with('s');

@@ -14,7 +14,7 @@ use hadr_plan::design::{
 use hadr_plan::estate::Configuration;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
-use hadr_scenario::{Document, Scenario, load};
+use hadr_scenario::{Document, Request, Scenario};
 use hadr_systems::notes::{Note, NoteKind, Notes};
 use serde::Serialize;
 
@@ -242,7 +242,9 @@ fn compare(
     let (mut disasters, mut cells, mut scenarios) = (Vec::new(), Vec::new(), Vec::new());
     for name in DISASTERS {
         let file = format!("builtin/disasters/sites/{name}.toml");
-        let loaded = load(&file, &[], &inspection.source, vocabulary)?;
+        let loaded = Request { path: &file, sets: &[], reader: &inspection.source, vocabulary }
+            .load()?
+            .loaded;
         let Document::Disaster(disaster) = loaded.document else { continue };
         for design in designs {
             let scenario = design.with_disaster(&disaster, vocabulary);

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use hadr_check::{Design, Origin};
+use hadr_check::{Design, Fault, Origin};
 use hadr_faults::Group;
 use hadr_import::{Coverage, LIVENESS_TIMEOUT};
-use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
-use hadr_systems::failures::{Action, Failure, HANG, HOST, place};
+use hadr_scenario::{Disaster, Document, FileReader, Request, Scenario, Vocabulary};
+use hadr_systems::failures::{Action, Failure, HANG, HOST, Victim};
 use hadr_systems::graph::{Impact, Kind};
+use toml_edit::DocumentMut;
 
 use super::cluster::count;
 use crate::Error;
@@ -21,8 +22,7 @@ const RESTART_MAX_S: u64 = 15 * 60;
 #[derive(Clone)]
 pub struct StandardFailure {
     pub name: String,
-    /// The fault as an inline table of a scenario.
-    pub fault: String,
+    pub fault: Fault,
     /// The role that it is aimed at, if any.
     pub role: Option<&'static str>,
     /// Whether no file shows any server of that role, so that only the settings are the user's.
@@ -32,20 +32,27 @@ pub struct StandardFailure {
     pub(crate) disaster: Disaster,
 }
 
-struct Text(String);
+/// A file that holds only faults.
+struct Faults(DocumentMut);
 
-impl FileReader for Text {
+impl FileReader for Faults {
     fn read(&self, _path: &str) -> Result<Vec<u8>, String> {
-        Ok(self.0.clone().into_bytes())
+        Err("a standard failure includes no file".to_owned())
+    }
+
+    fn generated(&self, _path: &str) -> Option<&DocumentMut> {
+        Some(&self.0)
     }
 }
 
 impl StandardFailure {
-    pub(crate) fn new(name: &str, fields: &str, vocabulary: &Vocabulary) -> Result<Self, Error> {
-        let fault = format!(r#"{{{fields},at="10s"}}"#);
-        let loaded = load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?;
-        let Document::Disaster(disaster) = loaded.document else {
-            unreachable!("the text has no topology")
+    pub(crate) fn new(name: &str, fault: Fault, vocabulary: &Vocabulary) -> Result<Self, Error> {
+        let mut document = DocumentMut::new();
+        document["fault"] = toml_edit::value(Fault::list([&fault]));
+        let request =
+            Request { path: "failure.toml", sets: &[], reader: &Faults(document), vocabulary };
+        let Document::Disaster(disaster) = request.load()?.loaded.document else {
+            unreachable!("the document has no topology")
         };
         Ok(Self {
             name: name.to_string(),
@@ -55,19 +62,6 @@ impl StandardFailure {
             is_of_node: false,
             disaster,
         })
-    }
-
-    fn of(
-        name: &str,
-        action: Action,
-        target: &str,
-        vocabulary: &Vocabulary,
-    ) -> Result<Self, Error> {
-        let fields = match action {
-            Action::Temporary(fields) => format!("{fields},{target}"),
-            Action::Lasting(kind) => format!(r#"kind="{kind}",until="never",{target}"#),
-        };
-        Self::new(name, &fields, vocabulary)
     }
 
     /// Whether it hits a rack, a failure domain or a site, rather than one host.
@@ -99,7 +93,7 @@ fn unsampled_hosts<'a>(scenario: &Scenario, impacts: &'a [Impact]) -> Vec<&'a Im
     let is_sampled = |point: &Impact| {
         let losses =
             standard.iter().filter(|it| it.action == HOST && point.roles.contains(it.role));
-        losses.filter(|failure| failure.target_in(scenario).is_some()).any(|failure| {
+        losses.filter(|failure| failure.victim_in(scenario).is_some()).any(|failure| {
             let mut peers = hosts().filter(|host| host.roles.contains(failure.role));
             peers.all(|peer| point.services.iter().all(|it| peer.services.contains(it)))
         })
@@ -116,26 +110,22 @@ pub(crate) fn applicable(
     impacts: &[Impact],
     coverage: &Coverage,
 ) -> Result<Vec<StandardFailure>, Error> {
-    let (mut failures, vocabulary) = (Vec::new(), design.words);
+    let vocabulary = design.words;
+    let mut failures = Vec::new();
     for failure in hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank) {
         let Failure { name, role, action, .. } = *failure;
         let assumed =
             coverage.assumed.iter().find(|it| it.role == role && it.hosts.len() == it.total);
         // That an assumed server has no spare is a guess, and so would its outage be.
         let is_invented = is_stand_in(design, role) || assumed.is_some_and(|it| it.total == 1);
-        let target = failure
-            .target_in(scenario)
+        let victim = failure
+            .victim_in(scenario)
             .filter(|_| !is_invented && !coverage.behind_vip.contains(&role));
-        let Some(target) = target else { continue };
+        let Some(victim) = victim else { continue };
         // A restart cannot follow a selector's earlier match, so the member resumes instead.
         let restart_s = etcd_restart_s(design).filter(|_| (role, action) == ("etcd", HANG));
-        let failure = match restart_s {
-            Some(seconds) => {
-                let fields = format!(r#"kind="stop",for="{seconds}s",{target}"#);
-                StandardFailure::new(name, &fields, vocabulary)?
-            }
-            None => StandardFailure::of(name, action, &target, vocabulary)?,
-        };
+        let fault = restart_s.map_or(action, Action::Pause).on(&victim);
+        let failure = StandardFailure::new(name, fault, vocabulary)?;
         failures.push(StandardFailure {
             role: Some(role),
             is_assumed: assumed.is_some(),
@@ -143,8 +133,8 @@ pub(crate) fn applicable(
         });
     }
     for Impact { name, .. } in unsampled_hosts(scenario, impacts) {
-        let (title, target) = (format!("host loss ({name})"), place(Kind::Host, name));
-        failures.push(StandardFailure::of(&title, HOST, &target, vocabulary)?);
+        let fault = HOST.on(&Victim::Place(Kind::Host, name.clone()));
+        failures.push(StandardFailure::new(&format!("host loss ({name})"), fault, vocabulary)?);
     }
 
     let has_namenode = |place: &Impact| place.roles.contains("namenode");
@@ -156,7 +146,8 @@ pub(crate) fn applicable(
             // An import has a failure domain only for a node that runs containers.
             let is_node = kind == Kind::Domain && design.origin != Origin::Scenario;
             let title = format!("{} loss ({name})", if is_node { "node" } else { kind.name() });
-            let failure = StandardFailure::of(&title, HOST, &place(kind, name), vocabulary)?;
+            let fault = HOST.on(&Victim::Place(kind, name.clone()));
+            let failure = StandardFailure::new(&title, fault, vocabulary)?;
             failures.push(StandardFailure { is_of_node: is_node, ..failure });
         }
     }

@@ -1,9 +1,10 @@
 //! Turns the fixes of findings into changes that can be pasted.
 
-use hadr_check::{Design, Finding, Severity};
-use hadr_scenario::RawSetting;
+use hadr_check::overrides::{as_config, is_in};
+use hadr_check::{Design, Finding, Reproduction, Severity};
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
+use hadr_scenario::{Override, RawSetting};
 use hadr_systems::kafka::{KAFKA_SERVER, advised_factor};
 use hadr_systems::tuning::tunings;
 
@@ -25,9 +26,9 @@ const REPLICAS: usize = 3;
 pub(crate) fn fix(design: &Design<'_>, finding: &Finding, is_cause: bool) -> Option<Change> {
     let is_urgent = is_cause || finding.rule.severity == Severity::Lethal;
     let simulated = finding.drill.as_ref().filter(|_| is_urgent || finding.proof.is_some());
-    let sets = simulated.and_then(|it| it.advice.as_ref().filter(|_| it.control.is_none()));
+    let sets = simulated.and_then(proven_fix);
     let (mut edits, caution) = match sets {
-        Some(sets) => edits_of(design, sets)?,
+        Some(sets) => edits_of(design, &sets)?,
         None => (more_replicas(design, finding)?, None),
     };
     // The minimum also applies to offset commits, which would then need every replica.
@@ -52,8 +53,8 @@ pub(crate) fn with_follow_ups<'a>(
     caused: impl Iterator<Item = &'a Finding>,
 ) -> Change {
     let reproductions = caused.filter_map(|finding| finding.drill.as_ref());
-    let fixes = reproductions.filter(|it| it.control.is_none()).filter_map(|it| it.advice.as_ref());
-    for (edits, caution) in fixes.filter_map(|sets| edits_of(design, sets)) {
+    let fixes = reproductions.filter_map(proven_fix);
+    for (edits, caution) in fixes.filter_map(|sets| edits_of(design, &sets)) {
         let is_new = |edit: &Edit| change.edits.iter().all(|own| own.name != edit.name);
         if caution.is_none() && edits.iter().all(is_new) {
             change.edits.extend(edits);
@@ -62,13 +63,17 @@ pub(crate) fn with_follow_ups<'a>(
     change
 }
 
+/// Leaves out the fix of an ignored setting, since that setting may do harm once it takes effect.
+fn proven_fix(repro: &Reproduction) -> Option<Vec<Override>> {
+    repro.fix_overrides().filter(|_| repro.control.is_none())
+}
+
 /// The edits that equal the overrides of a reproduction, and their caution.
-fn edits_of(design: &Design<'_>, sets: &[String]) -> Option<(Vec<Edit>, Option<&'static str>)> {
-    let (mut edits, mut caution) = (Vec::new(), None);
-    for set in sets.iter().filter(|set| !set.starts_with("run.") && !set.starts_with("override.")) {
-        let (path, value) = set.strip_prefix("config.")?.split_once('=')?;
-        let (section, key) = path.split_once('.')?;
-        let to = serde_json::from_str::<String>(value).unwrap_or_else(|_| value.to_string());
+fn edits_of(design: &Design<'_>, sets: &[Override]) -> Option<(Vec<Edit>, Option<&'static str>)> {
+    let mut edits = Vec::new();
+    let mut caution = None;
+    for set in sets.iter().filter(|set| !is_in(set, "run") && !is_in(set, "override")) {
+        let (section, key, to) = as_config(set)?;
         // A JDBC URL may hold credentials, and a script has yet to be written.
         if key.starts_with("hadr.") || key.ends_with("ConnectionURL") || to.contains("/path/to") {
             return None;
@@ -83,8 +88,8 @@ fn edits_of(design: &Design<'_>, sets: &[String]) -> Option<(Vec<Edit>, Option<&
         } else if key.ends_with("private-key-files") {
             caution = caution.or(Some(SSH_KEY));
         }
-        let family = design.words.section(section)?.family;
-        let row = find(&design.words.keys_of(family), key)?;
+        let family = design.words.section(&section)?.family;
+        let row = find(&design.words.keys_of(family), &key)?;
         let layer = design.scenario.settings.families.get(family)?;
         let profile = layer.profile.or(design.words.profiles_of(family).first().copied())?;
         let written = layer.keys.get(&row.name).cloned();
@@ -124,11 +129,9 @@ fn internal_topics(design: &Design<'_>) -> Vec<Edit> {
     };
     let low = INTERNAL_TOPICS.into_iter().filter_map(|key| design.all_of(key).find(is_low));
     let edits = low.filter(|_| has_brokers).map(|setting| {
-        let set = format!("config.kafka.{}={factor}", setting.key);
         let is_modelled = setting.key == OFFSETS_FACTOR;
-        let overruling = design.scenario.settings.overruling(&set);
-        let mut sets = Vec::from_iter(overruling.map(|path| format!("{path}={factor}")));
-        sets.insert(0, set);
+        let sets =
+            design.with_overrides(&Override::config("kafka", &setting.key, factor.to_string()));
         Edit {
             file: KAFKA_SERVER,
             key: setting.name.clone(),

@@ -4,6 +4,7 @@ use hadr_import::PathImport;
 use hadr_systems::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
+use toml_edit::{Key, Value};
 
 use super::changes::{Change, Edit};
 
@@ -97,9 +98,8 @@ fn comment(file: ConfigFile, text: &str) -> String {
 fn setting(file: ConfigFile, Edit { key, to, sets, .. }: &Edit) -> String {
     match file.syntax {
         Syntax::Scenario => String::from_iter(sets.iter().filter_map(|set| {
-            let (path, value) = set.split_once('=')?;
-            let parts = Vec::from_iter(path.splitn(3, '.'));
-            Some(format!("{}.{:?} = {value}\n", parts.get(..2)?.join("."), parts.get(2)?))
+            let [table, name, key] = &set.path()[..] else { return None };
+            Some(format!("{table}.{}.{} = {}\n", Key::new(name), Key::new(key), Value::from(to)))
         })),
         Syntax::Properties => format!("{key}={to}\n"),
         Syntax::Krb5 => format!("  {key} = {to}\n"),

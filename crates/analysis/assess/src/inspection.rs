@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use hadr_check::{CheckReport, Design, Finding, Origin, Severity, count_mistakes};
 use hadr_import::{CheckedCopy, Coverage, Paste, PathImport, copies, import_pasted, prefer_copy};
 use hadr_scenario::{
-    Diagnostic, Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load,
+    Diagnostic, Document, FileReader, Loaded, Override, RawSetting, Request, Scenario, Vocabulary,
 };
 use hadr_systems::{IMPORTERS, check};
 
@@ -25,7 +25,7 @@ pub struct Source {
     pub path: String,
     /// The scenario's text, the assumptions and the files. `None` if the user gave a scenario.
     pub import: Option<PathImport>,
-    pub sets: Vec<String>,
+    pub sets: Vec<Override>,
     pub vocabulary: Vocabulary,
     /// Reads the user's files and the built-in scenarios.
     pub files: &'static (dyn FileReader + Sync),
@@ -42,8 +42,11 @@ impl FileReader for Source {
 
 impl Source {
     /// Loads the scenario with additional overrides, and returns it with its raw settings.
-    pub fn load(&self, more: &[String]) -> Result<(Scenario, Vec<RawSetting>), Diagnostic> {
-        match load(&self.path, &[&self.sets[..], more].concat(), self, &self.vocabulary)? {
+    pub fn load(&self, more: &[Override]) -> Result<(Scenario, Vec<RawSetting>), Diagnostic> {
+        let sets = &[&self.sets[..], more].concat();
+        let request =
+            Request { path: &self.path, sets, reader: self, vocabulary: &self.vocabulary };
+        match request.load()?.loaded {
             Loaded { document: Document::Scenario(scenario), said, .. } => Ok((*scenario, said)),
             Loaded { document: Document::Disaster(_), .. } => {
                 let message = "a disaster has no topology to check; pass a design instead";
@@ -167,7 +170,7 @@ impl Inspection {
     pub(crate) fn revised(
         &self,
         fragments: &[Paste<'_>],
-        sets: Vec<String>,
+        sets: Vec<Override>,
     ) -> Result<Inspection, Diagnostic> {
         let Source { path, import, vocabulary, .. } = &self.source;
         let import = import.as_ref().map(|it| import_pasted(IMPORTERS, it, fragments, vocabulary));

@@ -1,8 +1,10 @@
 //! Assesses one cluster: its dependencies, risks, recovery figures, improvements and DR options.
 
 pub(crate) mod advice;
+mod assumptions;
 pub(crate) mod causes;
 pub mod changes;
+mod client_placement;
 mod cluster;
 pub mod cluster_settings;
 
@@ -16,9 +18,11 @@ pub(crate) mod fragments;
 pub mod inspection;
 pub mod outcome;
 pub(crate) mod pauses;
+mod probes;
 mod revision;
 mod risks;
 pub(crate) mod rollout;
+mod sampling;
 mod simulator;
 mod trades;
 
@@ -135,7 +139,7 @@ pub fn assess<'a>(
         notes.extend(assessment.outcomes.iter().flat_map(|outcome| outcome.notes.clone()));
         notes.extend(assumed_fixes.clone());
         notes.extend(assessment.dr.iter().flat_map(|study| study.notes.clone()));
-        notes.extend(cluster.assumptions(&scenario));
+        notes.extend(assumptions::of(&cluster, &scenario));
         notes.extend(assessment.is_interim.then(|| assessment.remaining_work(&seeds, wants_dr)));
         // These qualify the model rather than the user's cluster.
         let is_about_model =

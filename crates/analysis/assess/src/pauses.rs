@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hadr_campaign::Batch;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
+use hadr_systems::failures::{Action, Victim};
 use hadr_systems::tuning::Pause;
 use serde::Serialize;
 
@@ -39,10 +40,10 @@ pub(crate) fn costs(
     pauses.sort_by_key(|pause| pause.daemon);
     pauses.dedup();
     let (mut cases, mut scenarios) = (Vec::new(), Vec::new());
-    for Pause { daemon, selector: target, role, seconds } in pauses {
+    for Pause { daemon, selector, role, seconds } in pauses {
         for pause_s in seconds {
-            let fields = format!(r#"kind="stop",target="{target}",pick="first",for="{pause_s}s""#);
-            let pause = StandardFailure::new(daemon, &fields, &cluster.vocabulary)?.disaster;
+            let fault = Action::Pause(pause_s).on(&Victim::Selected(selector));
+            let pause = StandardFailure::new(daemon, fault, &cluster.vocabulary)?.disaster;
             cases.push((daemon, role, pause_s));
             scenarios.extend(runnable.map(|design| {
                 design?.with_disaster(&pause, &cluster.vocabulary).ok().map(Arc::new)

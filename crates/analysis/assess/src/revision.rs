@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Rule, Severity};
 use hadr_import::Paste;
-use hadr_scenario::Scenario;
+use hadr_scenario::{Override, Scenario};
 
 use super::changes::{Change, Edit, overrides, without_overridden};
 use super::cluster::Cluster;
@@ -51,9 +51,8 @@ impl Revision {
     }
 }
 
-fn is_set_by(edit: &Edit, set: &str) -> bool {
-    let key = set.split_once('=').and_then(|(path, _)| path.splitn(3, '.').nth(2));
-    key.is_some_and(|key| [&edit.key, &edit.name].iter().any(|own| *own == key.trim_matches('"')))
+fn is_set_by(edit: &Edit, set: &Override) -> bool {
+    matches!(&set.path()[..], [_, _, key] if *key == edit.key || *key == edit.name)
 }
 
 fn server_hosts(scenario: &Scenario) -> BTreeSet<&str> {

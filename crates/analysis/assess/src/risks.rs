@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use hadr_check::reproduction::Symptom;
 use hadr_check::{CheckReport, Finding, Proof, Severity};
 use hadr_runner::Watch;
+use hadr_scenario::Override;
 
 use super::cluster::Cluster;
 use super::simulator::Simulator;
@@ -15,7 +16,7 @@ pub(crate) fn ranked(
     simulator: &Simulator<'_>,
 ) -> Result<CheckReport, Error> {
     let mut report = cluster.inspection.report.clone();
-    let run = |sets: &[String]| {
+    let run = |sets: &[Override]| {
         let scenario = cluster.sampled(sets).map_err(|error| error.to_string())?;
         let watch = Watch { story: true, ..Watch::default() };
         simulator.evaluator.cache.run(&scenario, &simulator.evaluator.registry, 0, watch)

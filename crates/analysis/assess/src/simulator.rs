@@ -10,7 +10,7 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 use hadr_systems::notes::Notes;
 
-use super::cluster::separate_clients;
+use super::client_placement::separate_clients;
 use super::failures::StandardFailure;
 use super::outcome::Outcome;
 use crate::Error;

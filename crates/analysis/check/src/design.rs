@@ -3,7 +3,9 @@
 use hadr_import::{ASSUMED_SERVER, MINIMUM_COUNT, NEXT_FILE, SET_BY_SCRIPT, STAND_IN};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
-use hadr_scenario::{RawSetting, Scenario, Vocabulary};
+use hadr_scenario::{Override, RawSetting, Scenario, Vocabulary};
+
+use crate::overrides::{as_config, process_setting};
 
 const STATELESS: &str = "stateless-namenode";
 
@@ -116,10 +118,13 @@ impl<'a> Design<'a> {
     }
 
     /// Returns `set` and a copy for each role or process that overrides the same key.
-    pub fn with_overrides(&self, set: &str) -> Vec<String> {
-        let value = set.split_once('=').map_or("", |(_, value)| value);
-        let own = self.scenario.settings.overruling(set).map(|path| format!("{path}={value}"));
-        [set.to_string()].into_iter().chain(own).collect()
+    pub fn with_overrides(&self, set: &Override) -> Vec<Override> {
+        let mut all = vec![set.clone()];
+        if let Some((_, key, value)) = as_config(set) {
+            let names = self.scenario.settings.overriding(&key);
+            all.extend(names.map(|name| process_setting(name, &key, &value)));
+        }
+        all
     }
 
     /// The setting that supplied a value, or `None` for a default.

@@ -8,12 +8,15 @@ pub mod cut_sets;
 pub mod design;
 pub mod failure_domains;
 mod family;
+mod fault;
 pub mod finding;
+pub mod overrides;
 pub mod quorum;
 mod repeats;
 pub mod reproduction;
 mod sole_servers;
 mod temp;
+mod workload;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -23,12 +26,14 @@ use hadr_scenario::Scenario;
 pub use cut_sets::Goal;
 pub use design::{Design, Origin};
 pub use family::Family;
+pub use fault::{Fault, fault};
 pub use finding::{Finding, Rule, Severity};
 pub use hadr_scenario::SourceSpan;
 pub use repeats::{Mistake, cite_all_files, count_mistakes, mistakes};
 pub use reproduction::{Observation, Proof, Reproduction, Run, Symptom};
 pub use sole_servers::SoleServer;
 pub use temp::{OversizedQuorum, oversized_quorums};
+pub use workload::{Clients, Workload};
 
 /// The result of checking a design.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,7 +95,7 @@ impl CheckReport {
         let Some(repro) = &self.findings[finding].drill else { return Ok(None) };
         let others = self.findings.iter().enumerate().filter(|(at, _)| *at != finding);
         let others = others.filter_map(|(_, other)| other.drill.as_ref());
-        let changes: Vec<String> = others.flat_map(Reproduction::design_changes).cloned().collect();
+        let changes: Vec<_> = others.flat_map(Reproduction::design_changes).cloned().collect();
         repro.prove(&changes, run)
     }
 }

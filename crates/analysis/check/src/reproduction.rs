@@ -1,33 +1,37 @@
 //! Scenarios that reproduce a finding, and the evaluation of their results.
 //!
-//! A reproduction is a list of `--set` overrides on the checked design. It runs once as written and
+//! A reproduction is a list of overrides on the checked design. It runs once as written and
 //! once with the recommended fix, which must remove the symptom.
 
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::Record;
 use hadr_runner::record::{Rto, ServiceRecord};
+use hadr_scenario::Override;
+use toml_edit::{Array, InlineTable};
 
-use crate::design::{Design, Origin};
+use crate::fault::Fault;
+use crate::overrides::is_in;
+use crate::workload::Workload;
 
 /// A scenario that reproduces a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reproduction {
     /// A description of the injected faults.
     pub injury: String,
-    /// `path=value` overrides applied to the design.
-    pub sets: Vec<String>,
-    /// Overrides that apply the fix, or `None` if a scenario cannot express it.
-    pub advice: Option<Vec<String>>,
-    /// An override that omits the last fault, to check that this fault causes the symptom.
-    pub spared: Option<String>,
+    /// Commands that bring the design into service. They precede the faults of every run.
+    pub setup: Vec<Fault>,
+    pub faults: Vec<Fault>,
+    pub workload: Workload,
+    /// Any other changes to the design.
+    pub settings: Vec<Override>,
+    /// The changes that apply the fix, or `None` if a scenario cannot express it.
+    pub advice: Option<Vec<Override>>,
+    /// Replace `faults` in the run with the fix, if a fault stands for the mistake.
+    pub fixed_faults: Option<Vec<Fault>>,
     /// For `NoEffect`, the override that defines the control run.
-    pub control: Option<String>,
+    pub control: Option<Override>,
     /// The expected symptom.
     pub shows: Symptom,
-    /// The service to measure.
-    pub service: &'static str,
-    /// The nameservice, if there are several.
-    pub of: Option<String>,
 }
 
 /// A symptom that can be detected in a run's record.
@@ -109,8 +113,8 @@ pub struct Proof {
     pub with_all: Option<Observation>,
 }
 
-/// Runs the design with additional `--set` overrides.
-pub type Run<'a> = &'a (dyn Fn(&[String]) -> Result<Record, String> + Sync);
+/// Runs the design with additional overrides.
+pub type Run<'a> = &'a (dyn Fn(&[Override]) -> Result<Record, String> + Sync);
 
 /// The result of one reproduction run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -119,8 +123,6 @@ pub struct Observation {
     pub seen: bool,
     /// A description of what happened.
     pub what: String,
-    /// The overrides used.
-    pub sets: Vec<String>,
 }
 
 impl Proof {
@@ -131,231 +133,79 @@ impl Proof {
     }
 }
 
-const WRITES: &str = "hdfs-meta-write";
-const READS: &str = "hdfs-meta-read";
-const SHARED: &str = "hdfs-shared";
-const ZK_WRITES: &str = "zk-write";
-const APPLICATIONS: &str = "yarn-submit";
-const TABLES: &str = "hms-ddl";
-pub const INSERTS: &str = "hive-insert";
-const QUERIES: &str = "sql-query";
-const DDL: &str = "sql-ddl";
-const FILES: &str = "hdfs-write";
-const STREAMS: &str = "hdfs-stream";
-
-/// The prefix of the override that sets the fault list.
-pub const FAULTS: &str = "fault=";
-
-/// Targets the active NameNode of every nameservice.
-pub const ACTIVE: &str = "target=\"active-namenode\",pick=\"all\"";
-
-/// A fault as an inline table. `until` is a duration or `never`.
-pub fn fault(kind: &str, target: &str, at: &str, until: &str) -> String {
-    let end = if until == "never" { "until" } else { "for" };
-    let target = match target {
-        "active-namenode" => ACTIVE.to_string(),
-        other => format!("target=\"{other}\""),
-    };
-    format!("{{kind=\"{kind}\",{target},at=\"{at}\",{end}=\"{until}\"}}")
-}
-
-/// An operator's command.
-pub fn admin(command: &str, arguments: &[&str], at: &str) -> String {
-    let arguments: Vec<String> = arguments.iter().copied().map(quoted).collect();
-    let arguments = arguments.join(",");
-    format!("{{kind=\"admin\",command=\"{command}\",arguments=[{arguments}],at=\"{at}\"}}")
-}
-
-/// Quotes a string for `--set`.
-pub fn quoted(text: &str) -> String {
-    let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
-    format!("\"{text}\"")
-}
-
-/// `config.hdfs.KEY=value`.
-pub fn hadoop(key: &str, value: &str) -> String {
-    format!("config.hdfs.{key}={}", quoted(value))
-}
-
-/// `config.zookeeper.KEY=value`.
-pub fn zookeeper(key: &str, value: &str) -> String {
-    format!("config.zookeeper.{key}={}", quoted(value))
-}
-
-/// The workload of a reproduction.
-#[derive(Clone, Copy, Debug)]
-pub enum Workload<'a> {
-    /// Metadata writes and some reads.
-    Writers(Option<&'a str>),
-    /// Reads with very few writes, because a write would reveal the failover to the old active.
-    Readers(Option<&'a str>),
-    /// Every write comes from a new client.
-    NewClients(Option<&'a str>),
-    /// One client creates and deletes files, and new clients look them up.
-    SharedFiles(Option<&'a str>),
-    /// A named service, and the cluster's group.
-    Service(&'static str, Option<&'a str>),
-    /// ZooKeeper writes.
-    Ensemble,
-    /// YARN submissions.
-    Applications,
-    /// Metastore DDL.
-    Tables,
-    /// Hive sessions that overwrite one table.
-    Inserts,
-    /// Impala queries.
-    Queries,
-    /// Impala DDL.
-    Ddl,
-    /// HDFS file writes with data.
-    Files(Option<&'a str>),
-    /// Records flushed to open HDFS files.
-    Streams(Option<&'a str>),
-}
-
-impl Workload<'_> {
-    fn nameservice(self) -> Option<String> {
-        match self {
-            Workload::Writers(nameservice)
-            | Workload::Readers(nameservice)
-            | Workload::NewClients(nameservice)
-            | Workload::SharedFiles(nameservice)
-            | Workload::Streams(nameservice)
-            | Workload::Files(nameservice) => nameservice.map(str::to_string),
-            Workload::Ensemble
-            | Workload::Applications
-            | Workload::Service(..)
-            | Workload::Tables
-            | Workload::Inserts
-            | Workload::Queries
-            | Workload::Ddl => None,
-        }
-    }
-
-    /// The `workload` entries and the service to measure.
-    fn entries(self) -> (Vec<String>, &'static str) {
-        let load = |service: &str, rest: &str, group: Option<&str>| {
-            let group = group.map_or(String::new(), |group| format!(",group=\"{group}\""));
-            format!("service=\"{service}\",{rest}{group}")
-        };
-        let (some, many) = ("clients=2,rate=\"10/s\"", "clients=4,rate=\"20/s\"");
-        let slowly = "clients=6,pace=\"1s\"";
-        let (rare, fresh) = ("clients=1,rate=\"1/100s\"", "clients=4,rate=\"5/s\",fresh=true");
-        match self {
-            Workload::Writers(nameservice) => {
-                (vec![load(WRITES, many, nameservice), load(READS, some, nameservice)], WRITES)
-            }
-            Workload::Readers(nameservice) => {
-                (vec![load(READS, some, nameservice), load(WRITES, rare, nameservice)], READS)
-            }
-            Workload::NewClients(nameservice) => (vec![load(WRITES, fresh, nameservice)], WRITES),
-            Workload::SharedFiles(nameservice) => {
-                let lookups = format!("{fresh},mix={{getFileInfo=1}}");
-                (
-                    vec![
-                        load(SHARED, "clients=1,pace=\"1s\"", nameservice),
-                        load(SHARED, &lookups, nameservice),
-                    ],
-                    SHARED,
-                )
-            }
-            Workload::Service(service, group) => (vec![load(service, some, group)], service),
-            Workload::Ensemble => {
-                (vec![load(ZK_WRITES, "clients=3,pace=\"20ms\"", None)], ZK_WRITES)
-            }
-            Workload::Applications => (vec![load(APPLICATIONS, slowly, None)], APPLICATIONS),
-            Workload::Tables => (vec![load(TABLES, slowly, None)], TABLES),
-            Workload::Inserts => (vec![load(INSERTS, "clients=2,pace=\"30s\"", None)], INSERTS),
-            Workload::Queries => (vec![load(QUERIES, slowly, None)], QUERIES),
-            Workload::Ddl => (vec![load(DDL, slowly, None)], DDL),
-            Workload::Files(nameservice) => (vec![load(FILES, slowly, nameservice)], FILES),
-            Workload::Streams(nameservice) => (vec![load(STREAMS, slowly, nameservice)], STREAMS),
-        }
-    }
-}
-
 impl Reproduction {
     /// Injects `faults` under the given workload.
     pub fn new(
         description: &str,
-        load: Workload<'_>,
-        faults: &[String],
+        workload: Workload,
+        faults: &[Fault],
         symptom: Symptom,
     ) -> Reproduction {
-        Reproduction::from_rack(description, (load, None), faults, symptom)
-    }
-
-    /// Like `new`, with the clients in a rack that the faults do not affect.
-    pub fn from_rack(
-        description: &str,
-        (load, rack): (Workload<'_>, Option<&str>),
-        faults: &[String],
-        symptom: Symptom,
-    ) -> Reproduction {
-        let (entries, service) = load.entries();
-        let on = rack.map_or(String::new(), |rack| format!(",on=\"rack:{rack}\""));
-        let entries: Vec<String> =
-            entries.into_iter().map(|entry| format!("{{{entry}{on}}}")).collect();
-        let sets = vec![
-            format!("{FAULTS}[{}]", faults.join(",")),
-            format!("workload=[{}]", entries.join(",")),
-            "objectives=[]".to_string(),
-            "run={warm_up=\"60s\",horizon=\"5m\",jitter=\"0s\"}".to_string(),
-        ];
-        let before = faults.split_last().filter(|_| symptom != Symptom::NoFailover);
         Reproduction {
             injury: description.to_string(),
-            sets,
+            setup: Vec::new(),
+            faults: faults.to_vec(),
+            workload,
+            settings: Vec::new(),
             advice: None,
-            spared: before.map(|(_, before)| format!("{FAULTS}[{}]", before.join(","))),
+            fixed_faults: None,
             control: None,
             shows: symptom,
-            service,
-            of: load.nameservice(),
         }
     }
 
-    /// Shows that a setting is ignored: a failover after host loss is identical to that with
-    /// `control`.
-    pub fn ignored_setting(of: Option<&str>, control: String) -> Reproduction {
-        let lost = [fault("power-loss", "active-namenode", "10s", "never")];
-        let description = "the active NameNode's host loses power";
-        let repro = Reproduction::new(description, Workload::Writers(of), &lost, Symptom::NoEffect);
-        Reproduction { control: Some(control), spared: None, ..repro }
-    }
-
-    /// Replaces the workload with clients of one service. `load` holds their other fields.
-    pub fn with_clients(mut self, service: &'static str, load: &str) -> Reproduction {
-        self.sets.retain(|set| !set.starts_with("workload="));
-        Reproduction { service, ..self }.set(format!("workload=[{{service=\"{service}\",{load}}}]"))
-    }
-
     /// Adds an override.
-    pub fn set(mut self, set: String) -> Reproduction {
-        self.sets.push(set);
+    pub fn set(mut self, set: Override) -> Reproduction {
+        self.settings.push(set);
         self
     }
 
     /// Sets the overrides that apply the fix.
-    pub fn with_fix(self, sets: Vec<String>) -> Reproduction {
-        Reproduction { advice: Some(sets), ..self }
+    pub fn with_fix(self, sets: Vec<Override>) -> Reproduction {
+        Reproduction { advice: Some(sets), fixed_faults: None, ..self }
     }
 
-    /// Prepends a fault to every fault list.
-    pub fn prepend_fault(&mut self, fault: &str) {
-        let sets =
-            self.sets.iter_mut().chain(self.advice.iter_mut().flatten()).chain(&mut self.spared);
-        for set in sets.filter(|set| set.starts_with(FAULTS)) {
-            *set = set.replacen('[', &format!("[{fault},"), 1);
-        }
+    /// Makes other faults stand for the fix.
+    pub fn with_fixed_faults(self, faults: &[Fault]) -> Reproduction {
+        Reproduction { advice: Some(Vec::new()), fixed_faults: Some(faults.to_vec()), ..self }
+    }
+
+    /// The overrides that turn the design into this scenario.
+    pub fn overrides(&self) -> Vec<Override> {
+        let run = InlineTable::from_iter([("warm_up", "60s"), ("horizon", "5m"), ("jitter", "0s")]);
+        let common = [
+            self.injecting(&self.faults),
+            self.workload.to_override(),
+            Override::new(&["objectives"], Array::new()),
+            Override::new(&["run"], run),
+        ];
+        [&common, &self.settings[..]].concat()
+    }
+
+    /// The further overrides of the run with the fix.
+    pub fn fix_overrides(&self) -> Option<Vec<Override>> {
+        let faults = self.fixed_faults.as_ref().map(|faults| self.injecting(faults));
+        Some(faults.into_iter().chain(self.advice.clone()?).collect())
+    }
+
+    fn injecting(&self, faults: &[Fault]) -> Override {
+        Override::new(&["fault"], Fault::list(self.setup.iter().chain(faults)))
+    }
+
+    /// Omits the last fault, to check that this fault causes the symptom. `None` if the symptom is
+    /// that nothing happens, which needs no fault.
+    fn without_last_fault(&self) -> Option<Override> {
+        let (_, earlier) = self.faults.split_last()?;
+        let needs_fault = !matches!(self.shows, Symptom::NoFailover | Symptom::NoEffect);
+        needs_fault.then(|| self.injecting(earlier))
     }
 
     /// The fix overrides that other reproductions may reuse. Fixes for ignored settings are
     /// excluded, since enabling such a setting may make things worse.
-    pub fn design_changes(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn design_changes(&self) -> impl Iterator<Item = &Override> {
         let overrides = self.advice.iter().flatten().filter(|_| self.control.is_none());
-        // Changes to the faults or the run length are not design changes.
-        overrides.filter(|set| !set.starts_with(FAULTS) && !set.starts_with("run."))
+        // The length of a run is not part of the design.
+        overrides.filter(|set| !is_in(set, "run"))
     }
 
     /// Runs the design as written, then with the fix, and if needed with the `other` findings'
@@ -366,33 +216,33 @@ impl Reproduction {
     ///
     /// # Errors
     /// Returns any error from `run`.
-    pub fn prove(&self, other: &[String], run: Run<'_>) -> Result<Option<Proof>, String> {
-        let control = self.control.as_ref();
-        let control = control.map(|set| run(&[&self.sets[..], std::slice::from_ref(set)].concat()));
+    pub(crate) fn prove(&self, other: &[Override], run: Run<'_>) -> Result<Option<Proof>, String> {
+        let own = &self.overrides()[..];
+        let control = self.control.clone().map(|set| run(&[own, &[set]].concat()));
         let control = control.transpose()?.map(|record| record.digest);
-        let run_with = |sets: Vec<String>| {
-            let record = run(&sets)?;
-            let (seen, what) = self.observe(&record, control);
-            Ok::<Observation, String>(Observation { seen, what, sets })
+        let run_with = |parts: &[&[Override]]| {
+            let (seen, what) = self.observe(&run(&parts.concat())?, control);
+            Ok::<Observation, String>(Observation { seen, what })
         };
-        let as_written = run_with(self.sets.clone())?;
-        if !as_written.seen && run_with([other, &self.sets].concat())?.seen {
+
+        let as_written = run_with(&[own])?;
+        if !as_written.seen && run_with(&[other, own])?.seen {
             return Ok(None);
         }
-        let Some(overrides) = &self.advice else {
-            let spared = self.spared.iter().map(std::slice::from_ref);
-            let spared = spared.map(|spared| run_with([&self.sets[..], spared].concat())).next();
+        let Some(fix) = self.fix_overrides() else {
+            let spared = self.without_last_fault().map(|set| run_with(&[own, &[set]]));
             let is_masked = spared.transpose()?.is_some_and(|observation| observation.seen);
             let proof = Proof { as_written, with_advice: None, with_all: None };
             return Ok((!is_masked).then_some(proof));
         };
-        let with_advice = run_with([&self.sets[..], overrides].concat())?;
+
+        let with_advice = run_with(&[own, &fix])?;
         // Skip this with a control run, from which any change would differ.
         let with_all = match with_advice.seen && !other.is_empty() && control.is_none() {
-            true => Some(run_with([&self.sets[..], other, overrides].concat())?),
+            true => Some(run_with(&[own, other, &fix])?),
             false => None,
         };
-        if with_all.is_some() && !run_with([&self.sets[..], other].concat())?.seen {
+        if with_all.is_some() && !run_with(&[own, other])?.seen {
             return Ok(None);
         }
         Ok(Some(Proof { as_written, with_advice: Some(with_advice), with_all }))
@@ -401,7 +251,7 @@ impl Reproduction {
     /// Returns whether the symptom occurred, and a description. `control` is the control run's
     /// digest.
     fn observe(&self, record: &Record, control: Option<u64>) -> (bool, String) {
-        let found = record.services.iter().find(|service| service.name == self.service);
+        let found = record.services.iter().find(|service| service.name == self.workload.service());
         match self.shows {
             Symptom::Outage => outage(found),
             Symptom::SomeWait => {
@@ -436,7 +286,9 @@ impl Reproduction {
                 (0 < failed, pluralize(failed, "call fails", "calls fail"))
             }
             Symptom::Failover | Symptom::NoFailover => {
-                let ours = |resource: &str| self.of.as_ref().is_none_or(|of| of == resource);
+                let ours = |resource: &str| {
+                    self.workload.resource.as_ref().is_none_or(|of| of == resource)
+                };
                 let failover = record.failovers.iter().find(|failover| ours(&failover.resource));
                 let what = failover.map_or("no failover occurs".to_string(), |failover| {
                     format!("{} fails over to {}", failover.from, failover.to)
@@ -486,7 +338,7 @@ impl Reproduction {
             Symptom::Lost => {
                 let lost = found.and_then(|service| service.measure.loss.as_ref());
                 let lost = lost.map_or(0, |loss| loss.lost_ops);
-                if self.service == APPLICATIONS {
+                if self.workload.service() == "yarn-submit" {
                     return (
                         0 < lost,
                         pluralize(lost, "application is lost", "applications are lost"),
@@ -589,24 +441,6 @@ pub fn seconds(duration: SimDuration) -> String {
     }
 }
 
-/// Overrides that add `count` processes on new hosts. `None` if the role is a list, which a count
-/// would replace, or if its processes have groups, which the new ones would lack.
-pub fn add_processes(design: &Design<'_>, role: &'static str, count: usize) -> Option<Vec<String>> {
-    let counted = design.all_of(role).find_map(|setting| setting.value.parse::<usize>().ok());
-    let is_list = design.all_of(role).any(|setting| setting.value.is_empty());
-    let has_groups =
-        counted.is_none() && design.of_role(role).any(|process| process.group.is_some());
-    (!is_list && !has_groups)
-        .then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
-}
-
-/// The override that adds a second process. Imported processes are on explicit hosts and are not
-/// counted in `roles`.
-pub fn add_second(design: &Design<'_>, role: &str) -> String {
-    let count = if design.origin == Origin::Scenario { 2 } else { 1 };
-    format!("topology.roles.{role}={count}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -616,10 +450,5 @@ mod tests {
         let durations = [2_440, 9_960, 10_400, 120_500, 40_000].map(SimDuration::from_millis);
         assert_eq!(durations.map(seconds), ["2.4", "10", "10", "121", "40"]);
         assert_eq!([0, 30].map(SimDuration::from_millis).map(seconds), ["0", "0.03"]);
-    }
-
-    #[test]
-    fn escapes_override_values() {
-        assert_eq!(hadoop("a.b", "x \"y\"\nz"), r#"config.hdfs.a.b="x \"y\"\nz""#);
     }
 }

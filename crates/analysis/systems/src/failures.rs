@@ -1,22 +1,61 @@
 //! Describes the standard failures that a system declares for `hadr assess`.
 
+use hadr_check::Fault;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
-use hadr_scenario::serialize::text;
 
 use crate::graph::Kind;
 
 pub(crate) const CRASH: Action = Action::Lasting("kill");
 pub const HANG: Action = Action::Lasting("stop");
 pub const HOST: Action = Action::Lasting("power-loss");
-pub(crate) const PARTITION: Action = Action::Temporary(r#"kind="network-partition",for="3m""#);
+pub(crate) const PARTITION: Action = Action::Partition { from: &[], except: None };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Action {
     /// A kind of fault, which lasts until a repair.
     Lasting(&'static str),
-    /// The fields of a fault that ends by itself.
-    Temporary(&'static str),
+    /// Stops a process for this many seconds.
+    Pause(u64),
+    /// Cuts the target off for three minutes. An empty `from` means all other hosts.
+    Partition { from: &'static [&'static str], except: Option<&'static str> },
+}
+
+/// What a failure hits in one cluster.
+pub enum Victim {
+    /// The first match of a selector.
+    Selected(&'static str),
+    /// A host, rack, domain or site, and its name.
+    Place(Kind, String),
+}
+
+impl Action {
+    /// The fault, which begins 10 s after the warm-up.
+    pub fn on(self, victim: &Victim) -> Fault {
+        let fault = match self {
+            Action::Lasting(kind) => Fault::new(kind).with("until", "never"),
+            Action::Pause(seconds) => Fault::new("stop").with("for", format!("{seconds}s")),
+            Action::Partition { from, except } => partition(from, except).with("for", "3m"),
+        };
+        let aimed = match victim {
+            Victim::Selected(selector) => fault.with("target", *selector).with("pick", "first"),
+            Victim::Place(kind, name) => fault.with("target", format!("{}:{name}", kind.name())),
+        };
+        aimed.with("at", "10s")
+    }
+}
+
+fn partition(from: &[&str], except: Option<&str>) -> Fault {
+    let fault = Fault::new("network-partition");
+    let fault = match from {
+        [] => fault,
+        [peers] => fault.with("from", *peers),
+        _ => fault.with_list("from", from),
+    };
+    match except {
+        Some(spared) => fault.with("except", spared),
+        None => fault,
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -63,8 +102,8 @@ impl Failure {
         Failure { unless_role: Some(role), ..self }
     }
 
-    /// The fields that name the target, if the failure applies.
-    pub fn target_in(&self, scenario: &Scenario) -> Option<String> {
+    /// `None` if the failure does not apply.
+    pub fn victim_in(&self, scenario: &Scenario) -> Option<Victim> {
         if self
             .unless_role
             .is_some_and(|role| scenario.topology.processes.iter().any(|one| one.role == role))
@@ -73,19 +112,13 @@ impl Failure {
         }
 
         let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == self.role);
-        let host =
-            |daemon: &ProcessSpec| place(Kind::Host, &scenario.topology.hosts[daemon.host].name);
+        let host = |daemon: &ProcessSpec| {
+            Victim::Place(Kind::Host, scenario.topology.hosts[daemon.host].name.clone())
+        };
         match self.target {
-            Target::Selector(name) => {
-                daemons.next().map(|_| format!(r#"target="{name}",pick="first""#))
-            }
+            Target::Selector(name) => daemons.next().map(|_| Victim::Selected(name)),
             Target::FirstHost => daemons.next().map(host),
             Target::LastHost => daemons.next_back().map(host),
         }
     }
-}
-
-/// The field that makes a host, rack, domain or site the target of a fault.
-pub fn place(kind: Kind, name: &str) -> String {
-    format!("target={}", text(&format!("{}:{name}", kind.name())))
 }

@@ -33,6 +33,7 @@ type Ranked<T> = &'static [(u16, T)];
 type Pair = (&'static str, &'static str);
 type FindNotes = fn(&Scenario, &Registry) -> Vec<String>;
 type ReviseFindings = fn(&Design<'_>, &mut Vec<Finding>);
+type FindAssumptions = fn(&Design<'_>) -> Vec<&'static str>;
 type FindGoals = fn(&Design<'_>) -> Vec<Goal>;
 type FindSoleServers = for<'a> fn(&Design<'a>) -> Vec<SoleServer<'a>>;
 
@@ -95,6 +96,10 @@ pub struct Integration {
     pub causes: &'static [Cause],
     /// Rules, and the service that the mistake stops even without a fault.
     pub breaking_rules: &'static [Pair],
+    /// The roles of which only a sample is simulated.
+    pub workers: Ranked<Workers>,
+    /// Find what the figures assume about a cluster.
+    pub assumptions: Ranked<FindAssumptions>,
     /// The changes that may be suggested.
     pub(crate) tunings: &'static [Tuning],
     pub(crate) config_files: Ranked<ConfigFile>,
@@ -144,6 +149,8 @@ impl Integration {
             failures: &[],
             causes: &[],
             breaking_rules: &[],
+            workers: &[],
+            assumptions: &[],
             tunings: &[],
             config_files: &[],
             restarts: &[],
@@ -191,7 +198,7 @@ type Needs = fn(&dyn View, &Placed) -> Check;
 type Stores = for<'a> fn(&'a dyn View, &'a Placed) -> Vec<Use<'a>>;
 
 pub struct Service {
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// Finds the first unmet need of a client's requests.
     pub(crate) needs: Needs,
     /// Replaces `needs` while a shard must move, for which a data plane needs its master.
@@ -199,18 +206,27 @@ pub struct Service {
     /// The sharded data that it uses.
     pub(crate) stores: Stores,
     pub probe: Option<Probe>,
+    /// Another service that is probed with it, because an import gives that one no workload.
+    pub companion: Option<&'static str>,
 }
 
 /// The workload with which `assess` tests a service of an imported cluster.
 #[derive(Clone, Copy)]
 pub struct Probe {
-    pub clients: u32,
+    pub clients: usize,
     pub pace: &'static str,
 }
 
 impl Service {
     pub(crate) const fn new(name: &'static str, needs: Needs) -> Service {
-        Service { name, needs, needs_during_failover: None, stores: |_, _| Vec::new(), probe: None }
+        Service {
+            name,
+            needs,
+            needs_during_failover: None,
+            stores: |_, _| Vec::new(),
+            probe: None,
+            companion: None,
+        }
     }
 
     pub(crate) const fn during_failover(self, needs: Needs) -> Service {
@@ -221,7 +237,20 @@ impl Service {
         Service { stores, ..self }
     }
 
-    pub(crate) const fn probed(self, clients: u32, pace: &'static str) -> Service {
+    pub(crate) const fn with_companion(self, service: &'static str) -> Service {
+        Service { companion: Some(service), ..self }
+    }
+
+    pub(crate) const fn probed(self, clients: usize, pace: &'static str) -> Service {
         Service { probe: Some(Probe { clients, pace }), ..self }
     }
+}
+
+/// A role with many servers that are all alike.
+pub struct Workers {
+    pub role: &'static str,
+    /// Their name in reports.
+    pub plural: &'static str,
+    /// Whether the figures of a sample are scaled to the real number.
+    pub is_scaled: bool,
 }

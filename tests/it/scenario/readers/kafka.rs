@@ -82,7 +82,7 @@ fn kafka_keys_are_not_read_as_zookeeper_settings() {
     let text = "broker.id=0\nzookeeper.connect=z1\nzookeeper.connection.timeout.ms=18000";
     let findings = file("server.properties", text).unwrap().report.findings;
     let mut fixes = findings.into_iter().filter_map(|finding| finding.drill?.advice).flatten();
-    assert!(fixes.any(|set| set == "topology.roles.zookeeper=2"));
+    assert!(fixes.any(|set| set.as_str() == "topology.roles.zookeeper=2"));
 }
 
 #[test]

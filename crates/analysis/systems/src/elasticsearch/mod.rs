@@ -1,8 +1,8 @@
 //! Ties Elasticsearch to hadr's commands.
 
-pub(crate) mod rollout;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod rollout;
+mod rules;
+mod simplifications;
 
 use std::collections::BTreeMap;
 

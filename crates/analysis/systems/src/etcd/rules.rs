@@ -1,9 +1,13 @@
 //! Rules for etcd's membership, timers and recovery flags. Based on `embed.Config.Validate`.
 
 use hadr_check::failure_domains::failure_domains;
-use hadr_check::reproduction::{Workload, add_processes, fault, seconds};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Family, Fault, Finding, Reproduction, Rule, Severity, Symptom, Workload, fault,
+};
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 const TOO_FEW: Rule = Rule {
@@ -104,11 +108,10 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 fn under_writes(
     description: &str,
     member: &ProcessSpec,
-    fault: String,
+    fault: Fault,
     symptom: Symptom,
 ) -> Reproduction {
-    let group = member.group.as_ref().map_or(String::new(), |group| format!(",group=\"{group}\""));
-    reproduction(description, ("etcd-write", &group), &[fault], symptom)
+    reproduction(description, "etcd-write", member.group.as_deref(), &[fault], symptom)
 }
 
 fn size(design: &Design<'_>, members: &[&ProcessSpec]) -> Option<Finding> {
@@ -168,8 +171,10 @@ fn timers(design: &Design<'_>, member: &ProcessSpec, members: usize) -> Option<F
     (election.as_millis() <= 350 && 3 <= members).then(|| {
         let pause = fault("stop", "etcd-leader", "10s", "780ms");
         let repro = under_writes("the leader pauses for 0.8 s", member, pause, Symptom::Failover);
-        let fix =
-            vec![format!("config.etcd.{HEARTBEAT}=100"), format!("config.etcd.{ELECTION}=1000")];
+        let fix = vec![
+            Override::config("etcd", HEARTBEAT, 100),
+            Override::config("etcd", ELECTION, 1000),
+        ];
         let consequence = format!(
             "A stall of {} s replaces the leader, and the writes in progress time out.",
             seconds(election.times(2))
@@ -235,15 +240,14 @@ pub(crate) fn about(
     }
 }
 
-/// A reproduction with three clients of `service`. `placement` holds further workload fields.
+/// A reproduction with three clients of `service`, in the cluster `group`.
 pub(crate) fn reproduction(
     description: &str,
-    (service, placement): (&'static str, &str),
-    faults: &[String],
+    service: &'static str,
+    group: Option<&str>,
+    faults: &[Fault],
     symptom: Symptom,
 ) -> Reproduction {
-    let mut repro = Reproduction::new(description, Workload::Ensemble, faults, symptom);
-    repro.sets.retain(|set| !set.starts_with("workload="));
-    Reproduction { service, ..repro }
-        .set(format!("workload=[{{service=\"{service}\",clients=3,pace=\"500ms\"{placement}}}]"))
+    let load = Workload::new(Clients::paced(service, 3, "500ms").of_group(group));
+    Reproduction::new(description, load, faults, symptom)
 }

@@ -1,9 +1,9 @@
 //! Ties HBase to hadr's commands.
 
-pub(crate) mod consequences;
-pub(crate) mod rollout;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod consequences;
+mod rollout;
+mod rules;
+mod simplifications;
 
 use hadr_campaign::{Facts, Finder, Group, HDFS, Mirroring, Services, Store};
 use hadr_core::history::Role;

@@ -3,16 +3,18 @@
 pub(crate) mod analysis;
 pub(crate) mod consequences;
 pub(crate) mod copies;
-pub(crate) mod distcp;
+mod distcp;
 pub mod nameservices;
 pub(crate) mod rollout;
 pub(crate) mod rules;
 pub(crate) mod scripts;
 pub(crate) mod server_state;
-pub(crate) mod simplifications;
-pub(crate) mod tunings;
+mod simplifications;
+mod tunings;
+pub(crate) mod workloads;
 
 use hadr_campaign::{Facts, Finder, ForcedCommand, Group, Services, Store};
+use hadr_check::{Design, Origin};
 use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
 use hadr_hdfs::router::options::has_local_store;
@@ -37,7 +39,7 @@ use crate::fault_coverage::common::{
     except,
 };
 use crate::graph::Kind;
-use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::integration::{Exemption, Integration, RoleInfo, Service, Workers};
 use crate::known_bugs::KnownBugs;
 use crate::quorum_size::Voters;
 use crate::server_state::servers::Check;
@@ -150,6 +152,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Cause::new(110, "streams/no-spare-datanode", "datanode", Harm::Outage),
         Cause::new(120, "routers/single-router", "router", Harm::Outage),
     ],
+    workers: &[(20, Workers { role: "datanode", plural: "DataNodes", is_scaled: true })],
+    assumptions: &[(20, assumptions)],
     tunings: TUNINGS,
     config_files: &[(10, rollout::CORE_SITE), (20, rollout::HDFS_SITE)],
     restarts: rollout::DAEMONS,
@@ -172,11 +176,10 @@ const FACTS: Facts = Facts {
     ..Facts::NONE
 };
 
-const ISOLATED: Action = Action::Temporary(
-    r#"kind="network-partition",from="everything",except="hdfs-client",for="3m""#,
-);
+const ISOLATED: Action = Action::Partition { from: &["everything"], except: Some("hdfs-client") };
+
 const NO_CONTROL: Action =
-    Action::Temporary(r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#);
+    Action::Partition { from: &["zookeeper", "standby-namenode"], except: None };
 
 /// Findings with which no standby NameNode is ever promoted.
 const NO_FAILOVER: [&str; 5] = [
@@ -346,4 +349,19 @@ fn forced_start(scenario: &Scenario) -> Vec<ForcedCommand> {
         ));
     }
     commands
+}
+
+fn assumptions(design: &Design<'_>) -> Vec<&'static str> {
+    let has = |role| design.scenario.topology.processes.iter().any(|process| process.role == role);
+    let mut found = Vec::new();
+    if design.nameservices().iter().any(|service| !service.automatic) {
+        found.push("operators repair a failed NameNode; a manual failover may be faster");
+    }
+    if design.origin == Origin::Client {
+        found.push("these are a client's files, so the servers' settings are assumed");
+    }
+    if design.origin != Origin::Scenario && has("namenode") && !has("datanode") {
+        found.push("there is no workers file, so DataNodes and file data are not simulated");
+    }
+    found
 }

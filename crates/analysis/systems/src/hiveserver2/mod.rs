@@ -1,10 +1,11 @@
 //! Ties HiveServer2 to hadr's commands.
 
-pub(crate) mod rollout;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod rollout;
+mod rules;
+mod simplifications;
 
 use hadr_campaign::{Facts, Finder, Group, Services, Store};
+use hadr_check::{Design, Origin};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};
@@ -46,6 +47,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     dependencies: &[Step { rank: 90, add: add_to_graph }],
     failures: FAILURES,
     causes: &[Cause::new(260, "hiveserver2/one-server", "hiveserver2", Harm::Outage)],
+    assumptions: &[(10, assumptions)],
     restarts: rollout::DAEMONS,
     service_owners: &[("hive-", "HiveServer2")],
     ..Integration::of(hadr_hiveserver2::system::SYSTEM, COVERAGE)
@@ -125,4 +127,17 @@ fn recovery_stores<'a>(finder: Finder<'a>, service: &str, group: Group<'a>) -> V
         "hive-ddl" | "hive-describe" => vec![tables],
         _ => vec![tables, hdfs::copies::store(finder, service, group, true)],
     }
+}
+
+fn assumptions(design: &Design<'_>) -> Vec<&'static str> {
+    const NO_TIMEOUT: &str = "JDBC clients are assumed to have no timeout, so they hang on a lost \
+        host until they are restarted (--set config.hive.hadr.hive.jdbc.socket-timeout=MS)";
+    let waits_for_ever = |server| {
+        let timeout = design.effective_value(server, "hadr.hive.jdbc.socket-timeout");
+        timeout.span.is_some_and(|span| span.is_zero())
+    };
+    // A server's files do not show its clients' URLs, whereas a scenario states the timeout.
+    let is_assumed =
+        design.origin != Origin::Scenario && design.of_role("hiveserver2").any(waits_for_ever);
+    Vec::from_iter(is_assumed.then_some(NO_TIMEOUT))
 }

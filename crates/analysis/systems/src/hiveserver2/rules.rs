@@ -1,10 +1,12 @@
 //! Rules for HiveServer2 instances and the way in which JDBC clients find them.
 
-use hadr_check::reproduction::{Workload, add_processes, fault};
+use hadr_check::overrides::{add_processes, role_count};
 use hadr_check::{
-    Design, Family, Finding, Origin, Reproduction, Rule, Severity, SoleServer, Symptom,
+    Clients, Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, SoleServer,
+    Symptom, Workload, fault,
 };
 use hadr_import::{host_and_port, same_host};
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 const ONE_SERVER: Rule = Rule {
@@ -75,9 +77,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found
 }
 
-fn queries(description: &str, fault: String, symptom: Symptom) -> Reproduction {
-    Reproduction::new(description, Workload::Tables, &[fault], symptom)
-        .with_clients("hive-query", "clients=4,pace=\"2s\"")
+fn queries(description: &str, fault: Fault, symptom: Symptom) -> Reproduction {
+    let load = Workload::new(Clients::paced("hive-query", 4, "2s"));
+    Reproduction::new(description, load, &[fault], symptom)
 }
 
 fn one_server(
@@ -93,13 +95,9 @@ fn one_server(
     );
     repro.advice = add_processes(design, SERVER, 1);
     if let Some(sets) = repro.advice.as_mut().filter(|_| !has_proxy) {
-        sets.push(format!("config.hive.{DISCOVERY}=true"));
+        sets.push(Override::config("hive", DISCOVERY, true));
         sets.extend(
-            design
-                .of_role("zookeeper")
-                .next()
-                .is_none()
-                .then(|| "topology.roles.zookeeper=3".to_string()),
+            design.of_role("zookeeper").next().is_none().then(|| role_count("zookeeper", 3)),
         );
     }
     let fix = match has_proxy || has_discovery {
@@ -134,7 +132,7 @@ fn no_timeout(design: &Design<'_>, server: &ProcessSpec) -> Option<Finding> {
             another server.",
         format!("Add socketTimeout={value} to the JDBC URL. In a scenario, set {TIMEOUT}."),
     );
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.hive.{TIMEOUT}=60000")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![Override::config("hive", TIMEOUT, 60000)])))
 }
 
 fn quorum(design: &Design<'_>) -> Option<Finding> {

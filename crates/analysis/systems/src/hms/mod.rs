@@ -1,9 +1,9 @@
 //! Ties the Hive Metastore to hadr's commands.
 
-pub(crate) mod consequences;
+mod consequences;
 pub(crate) mod rollout;
 pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod simplifications;
 
 use hadr_campaign::{DATABASE, Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;

@@ -1,8 +1,8 @@
 //! Ties Impala to hadr's commands.
 
-pub(crate) mod rollout;
+mod rollout;
 pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod simplifications;
 
 use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
@@ -18,7 +18,7 @@ use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, SlowDisk};
 use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC, RESOLVED_AGAIN, STATELESS, except};
 use crate::hdfs::server_state::Need;
-use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::integration::{Exemption, Integration, RoleInfo, Service, Workers};
 use crate::server_state::servers::{Check, Servers, may_end, started};
 use crate::server_state::service_of;
 use crate::server_state::stores::files_of;
@@ -47,6 +47,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     dependencies: &[Step { rank: 100, add: add_to_graph }],
     failures: FAILURES,
     causes: &[Cause::new(250, "statements/one-catalogd", "catalogd", Harm::Outage)],
+    workers: &[(30, Workers { role: "impalad", plural: "Impala daemons", is_scaled: false })],
     tunings: TUNINGS,
     config_files: &[(90, rollout::IMPALA_FLAGS)],
     restarts: rollout::DAEMONS,

@@ -2,8 +2,10 @@
 //!
 //! Based on Impala's `statestore.cc` and `catalog-server.cc`.
 
-use hadr_check::reproduction::{Workload, add_second, fault};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_second;
+use hadr_check::{
+    Clients, Design, Finding, Reproduction, Rule, Severity, Symptom, Workload, fault,
+};
 use hadr_scenario::RawSetting;
 
 pub(crate) const ONE_CATALOGD: Rule = Rule {
@@ -27,7 +29,12 @@ pub(crate) fn single_daemons(design: &Design<'_>) -> Vec<Finding> {
     if count("catalogd") == 1 {
         let description = "the only catalogd is killed";
         let killed = [fault("kill", "active-catalogd", "10s", "never")];
-        let repro = Reproduction::new(description, Workload::Ddl, &killed, Symptom::Outage);
+        let repro = Reproduction::new(
+            description,
+            Workload::new(Clients::paced("sql-ddl", 6, "1s")),
+            &killed,
+            Symptom::Outage,
+        );
         let finding = Finding::missing(&ONE_CATALOGD, flag(design, "catalog_service_host")).explain(
             "While the catalogd is down, every CREATE, ALTER and INSERT fails. Queries continue.",
             "Add a second catalogd and set --enable_catalogd_ha on all daemons.",
@@ -58,6 +65,11 @@ fn one_statestored(design: &Design<'_>) -> Finding {
     faults.extend(design.of_role("impalad").map(|placed| fault("kill", &placed.name, "70s", "5s")));
     let description =
         "the statestored is killed, and a minute later the Impala daemons are restarted";
-    let repro = Reproduction::new(description, Workload::Queries, &faults, Symptom::Outage);
+    let repro = Reproduction::new(
+        description,
+        Workload::new(Clients::paced("sql-query", 6, "1s")),
+        &faults,
+        Symptom::Outage,
+    );
     finding.with_reproduction(repro.with_fix(vec![add_second(design, "statestored")]))
 }

@@ -1,9 +1,9 @@
 //! Ties Kafka to hadr's commands.
 
-pub(crate) mod copies;
-pub(crate) mod rollout;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod copies;
+mod rollout;
+mod rules;
+mod simplifications;
 
 use std::collections::BTreeMap;
 
@@ -152,7 +152,9 @@ const SERVICES: &[Service] = &[
     Service::new("kafka-produce", |view, client| Servers::of(view, client, BROKER).any())
         .during_failover(needs)
         .using(partitions)
-        .probed(3, "500ms"),
+        .probed(3, "500ms")
+        // Consumers need the offsets topic too.
+        .with_companion("kafka-consume"),
     Service::new("kafka-consume", |view, client| Servers::of(view, client, BROKER).any())
         .during_failover(needs)
         .using(|view, client| uses(view, BROKER, Access::Subscribed, vec![client]))

@@ -1,7 +1,7 @@
 //! Ties keepalived and LVS to hadr's commands.
 
 pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod simplifications;
 
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};

@@ -1,13 +1,15 @@
 //! The rule for a keepalived that keeps the virtual IP on a host whose Metastore has failed, and
 //! the symptom of a director that keeps a dead server.
 
-use hadr_check::reproduction::{Gauge, Workload, fault, quoted, seconds};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::process_setting;
+use hadr_check::reproduction::{Gauge, seconds};
+use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_routing::keepalived::settings::VrrpSettings;
 use hadr_routing::keepalived::vrrp::OWNER;
 use hadr_runner::Record;
 
 use crate::hms::rules::endpoints::endpoint;
+use crate::hms::rules::table_creators;
 
 pub(crate) const NO_FAILOVER: Rule = Rule {
     id: "statements/vip-does-not-move",
@@ -47,10 +49,12 @@ pub(crate) fn no_failover(design: &Design<'_>) -> Option<Finding> {
     );
     let killed = [fault("kill", "busiest-metastore", "10s", "never")];
     let description = "the Metastore that has the virtual IP is killed";
-    let repro = Reproduction::new(description, Workload::Tables, &killed, Symptom::Outage);
+    let repro = Reproduction::new(description, table_creators(), &killed, Symptom::Outage);
     let fix = hosts.iter().flat_map(|(daemon, _)| {
-        let table = format!("override.{}", daemon.name);
-        [format!("{table}.track_script=true"), format!("{table}.{}=0", quoted(WEIGHT))]
+        [
+            process_setting(&daemon.name, "track_script", true),
+            process_setting(&daemon.name, WEIGHT, 0),
+        ]
     });
     Some(finding.with_reproduction(repro.with_fix(fix.collect())))
 }

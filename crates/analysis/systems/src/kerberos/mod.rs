@@ -1,8 +1,8 @@
 //! Ties Kerberos to hadr's commands.
 
-pub(crate) mod consequences;
+mod consequences;
 pub(crate) mod rollout;
-pub(crate) mod rules;
+mod rules;
 
 use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;

@@ -1,13 +1,20 @@
 //! Rules for KDCs, `krb5.conf`, and access to the JournalNodes and the election znodes.
 
-use hadr_check::reproduction::{Workload, add_processes, fault, hadoop, seconds};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom,
+    Workload, fault,
+};
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::keys::security::{AUTHENTICATION, AUTHORIZATION, ZOOKEEPER_ACL};
 use hadr_hdfs::zkfc::access::is_locked_out;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::rules::fixes::hadoop;
+use crate::hdfs::workloads::writers;
 
 const ONE_KDC: Rule = Rule {
     id: "kerberos/one-kdc",
@@ -77,7 +84,6 @@ const TIMEOUT: &str = "kdc_timeout";
 const TIMEOUT_MIN: SimDuration = SimDuration::from_millis(100);
 /// The default timeout of a JournalNode write, within which a new connection must authenticate.
 const WAIT_MAX: SimDuration = SimDuration::from_secs(20);
-const FIX_TIMEOUT: &str = "config.krb5.kdc_timeout=3000";
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
@@ -97,9 +103,9 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found
 }
 
-fn logins(description: &str, faults: &[String], symptom: Symptom) -> Reproduction {
-    Reproduction::new(description, Workload::Ensemble, faults, symptom)
-        .with_clients("kerberos-login", "clients=2,pace=\"1s\"")
+fn logins(description: &str, faults: &[Fault], symptom: Symptom) -> Reproduction {
+    let load = Workload::new(Clients::paced("kerberos-login", 2, "1s"));
+    Reproduction::new(description, load, faults, symptom)
 }
 
 fn one_kdc(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
@@ -107,7 +113,7 @@ fn one_kdc(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
     let mut repro =
         logins("the KDC is killed", &[fault("kill", &kdc.name, "10s", "never")], Symptom::Outage);
     repro.advice = add_processes(design, KDC, 1)
-        .map(|sets| [sets, vec!["config.krb5.kdc=\"\"".to_string()]].concat());
+        .map(|sets| [sets, vec![Override::config("krb5", "kdc", "")]].concat());
     let finding = Finding::missing(&ONE_KDC, design.first_of(&[KDC])).explain(
         format!(
             "While {} is down, new clients fail, daemons cannot restart and a failover may \
@@ -129,8 +135,8 @@ fn one_site(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
     let has_namenode = design.of_role("namenode").any(|namenode| site_of(namenode) == site);
     (has_namenode && kdcs.iter().all(|kdc| site_of(kdc) == site)).then(|| {
         let lost = [fault("power-loss", &format!("site:{site}"), "10s", "never")];
-        let repro = logins("the KDCs' site loses power", &lost, Symptom::Outage)
-            .with_clients("kerberos-login", &format!("clients=2,pace=\"1s\",on=\"site:{other}\""));
+        let repro = logins("the KDCs' site loses power", &lost, Symptom::Outage);
+        let repro = Reproduction { workload: repro.workload.on(&format!("site:{other}")), ..repro };
         let finding = Finding::missing(&ONE_SITE, design.first_of(&[KDC])).explain(
             format!("If site {site} is lost, clients cannot authenticate to site {other} either."),
             format!("Run a replica KDC in site {other}, and list it in every krb5.conf."),
@@ -162,7 +168,8 @@ fn timeouts(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
             ),
             "kdc_timeout = 3s",
         );
-        return Some(finding.with_reproduction(repro.with_fix(vec![FIX_TIMEOUT.to_string()])));
+        let corrected = Override::config("krb5", "kdc_timeout", 3000);
+        return Some(finding.with_reproduction(repro.with_fix(vec![corrected])));
     }
     // An import guesses the number of KDCs that DNS names.
     let is_listed = design.origin == Origin::Scenario || design.first_of(&[KDC]).is_some();
@@ -181,9 +188,10 @@ fn timeouts(design: &Design<'_>, kdcs: &[&ProcessSpec]) -> Option<Finding> {
             ),
             "kdc_timeout = 3000\nmax_retries = 2",
         );
-        finding.with_reproduction(
-            repro.with_fix(vec![FIX_TIMEOUT.to_string(), "config.krb5.max_retries=2".to_string()]),
-        )
+        finding.with_reproduction(repro.with_fix(vec![
+            Override::config("krb5", "kdc_timeout", 3000),
+            Override::config("krb5", "max_retries", 2),
+        ]))
     })
 }
 
@@ -207,12 +215,7 @@ fn locked_out(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding>
         },
     )?;
     let acl = design.effective_value(zkfc, ZOOKEEPER_ACL.name);
-    let repro = Reproduction::new(
-        "the cluster starts",
-        Workload::Writers(service.name),
-        &[],
-        Symptom::Exit,
-    );
+    let repro = Reproduction::new("the cluster starts", writers(service.name), &[], Symptom::Exit);
     // The value is not shown, because it may hold a password hash.
     let finding = Finding::missing(&LOCKED_OUT, design.source_of(&acl)).explain(
         "The failover controller exits, so its NameNode never becomes active.",

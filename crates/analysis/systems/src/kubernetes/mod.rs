@@ -1,8 +1,8 @@
 //! Ties Kubernetes to hadr's commands.
 
-pub(crate) mod consequences;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod consequences;
+mod rules;
+mod simplifications;
 
 use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;

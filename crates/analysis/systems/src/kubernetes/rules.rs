@@ -1,8 +1,10 @@
 //! Rules for the Kubernetes control plane. Based on `leaderelection.NewLeaderElector` and the node
 //! lifecycle controller.
 
-use hadr_check::reproduction::{add_processes, fault, seconds};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::reproduction::seconds;
+use hadr_check::{Design, Family, Finding, Reproduction, Rule, Severity, Symptom, fault};
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use crate::etcd::rules::{about, duration, reproduction};
@@ -69,7 +71,7 @@ pub(crate) const FAMILY: Family = Family {
 const APISERVER: &str = "kube-apiserver";
 const BALANCER: &str = "kube-apiserver-proxy";
 const MANAGER: &str = "kube-controller-manager";
-const WRITES: (&str, &str) = ("kube-api-write", "");
+const WRITES: &str = "kube-api-write";
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
@@ -132,7 +134,7 @@ fn one_member(design: &Design<'_>) -> Option<Finding> {
     };
     let member = design.of_role("etcd").find(is_only)?;
     let faults = [fault("stop", &member.name, "10s", "never")];
-    let repro = reproduction("that etcd member hangs", WRITES, &faults, Symptom::Outage);
+    let repro = reproduction("that etcd member hangs", WRITES, None, &faults, Symptom::Outage);
     let finding = about(&ONE_MEMBER, design, first, &["etcd-servers"]).explain(
         format!(
             "If etcd on {} fails, the API stops although etcd has a quorum.",
@@ -140,11 +142,8 @@ fn one_member(design: &Design<'_>) -> Option<Finding> {
         ),
         "List all members in etcd-servers.",
     );
-    Some(
-        finding.with_reproduction(
-            repro.with_fix(vec!["config.kubernetes.etcd-servers=\"\"".to_string()]),
-        ),
-    )
+    let corrected = Override::config("kubernetes", "etcd-servers", "");
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }
 
 fn one_address(design: &Design<'_>) -> Option<Finding> {
@@ -159,6 +158,7 @@ fn one_address(design: &Design<'_>) -> Option<Finding> {
     let repro = reproduction(
         &format!("{} hangs", only.name),
         WRITES,
+        None,
         &[fault("stop", &only.name, "10s", "never")],
         Symptom::Outage,
     );

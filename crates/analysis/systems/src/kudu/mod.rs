@@ -1,7 +1,7 @@
 //! Ties Kudu to hadr's commands.
 
-pub(crate) mod consequences;
-pub(crate) mod simplifications;
+mod consequences;
+mod simplifications;
 
 use hadr_campaign::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;

@@ -1,9 +1,9 @@
 //! Ties the relational databases and their failover managers to hadr's commands.
 
-pub(crate) mod copies;
+mod copies;
 pub(crate) mod rules;
-pub(crate) mod scripts;
-pub(crate) mod simplifications;
+mod scripts;
+mod simplifications;
 
 use hadr_campaign::{Facts, ForcedCommand};
 use hadr_check::Finding;

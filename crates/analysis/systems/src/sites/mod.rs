@@ -1,7 +1,7 @@
 //! Ties site failover to hadr's commands.
 
-pub(crate) mod ineffective_settings;
-pub(crate) mod simplifications;
+mod ineffective_settings;
+mod simplifications;
 
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;

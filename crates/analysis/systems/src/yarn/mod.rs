@@ -1,9 +1,9 @@
 //! Ties YARN to hadr's commands.
 
-pub(crate) mod consequences;
+mod consequences;
 pub(crate) mod rollout;
-pub(crate) mod rules;
-pub(crate) mod simplifications;
+mod rules;
+mod simplifications;
 
 use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
@@ -19,7 +19,7 @@ use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Family::{Clock, Dns, Load, SlowDisk};
 use crate::fault_coverage::common::{BASIC, DISK, MONOTONIC, RESOLVED_AGAIN, except};
 use crate::fault_coverage::{Condition, Declaration};
-use crate::integration::{Exemption, Integration, RoleInfo, Service};
+use crate::integration::{Exemption, Integration, RoleInfo, Service, Workers};
 use crate::known_bugs::KnownBugs;
 use crate::server_state::servers::{Check, Servers, is_latest, may_end, needs_repair};
 use crate::tuning::Tuning;
@@ -52,6 +52,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Cause::new(140, "yarn/manual-failover", "resourcemanager", Harm::Outage),
         Cause::new(150, "yarn/no-recovery", "resourcemanager", Harm::Loss),
     ],
+    workers: &[(10, Workers { role: "nodemanager", plural: "NodeManagers", is_scaled: false })],
     tunings: TUNINGS,
     config_files: &[(30, rollout::YARN_SITE)],
     restarts: rollout::DAEMONS,

@@ -1,10 +1,10 @@
 //! Ties ZooKeeper to hadr's commands.
 
 pub(crate) mod ensemble;
-pub(crate) mod rollout;
+mod rollout;
 pub(crate) mod rules;
-pub(crate) mod session_timeouts;
-pub(crate) mod simplifications;
+mod session_timeouts;
+mod simplifications;
 
 use hadr_campaign::{Facts, Services};
 use hadr_core::history::{EventName, Role};

@@ -168,7 +168,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
     let rows = failures.iter().enumerate().map(|(at, failure)| {
         let cells =
             Vec::from_iter(outcomes.get(at).into_iter().chain(advice.after.get(at)).map(cell));
-        json!({ "name": failure.name, "fault": failure.fault, "cells": cells })
+        json!({ "name": failure.name, "fault": failure.fault.to_string(), "cells": cells })
     });
     rows.collect()
 }

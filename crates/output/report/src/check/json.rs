@@ -5,6 +5,7 @@ use hadr_check::{
     CheckReport, Finding, Mistake, Observation, Proof, Rule, Severity, SourceSpan, count_mistakes,
     mistakes,
 };
+use hadr_scenario::Override;
 use hadr_systems::check_families;
 use serde_json::{Value, json};
 
@@ -53,12 +54,17 @@ fn finding(Mistake { finding, places }: &Mistake<'_>) -> Value {
         "instead": finding.instead,
         "drill": finding.drill.as_ref().map(|repro| json!({
             "injury": repro.injury,
-            "set": repro.sets,
-            "advice": repro.advice,
+            "set": arguments(repro.overrides()),
+            "advice": repro.fix_overrides().map(arguments),
         })),
         "proof": finding.proof.as_ref().map(proof),
         "tried": hadr_systems::observed(finding.rule),
     })
+}
+
+/// The arguments of the equivalent `--set` options.
+fn arguments(sets: Vec<Override>) -> Vec<String> {
+    sets.iter().map(Override::to_string).collect()
 }
 
 fn span(span: &SourceSpan) -> Value {
@@ -160,7 +166,7 @@ mod tests {
 
     #[test]
     fn message_includes_reproduction_result() {
-        let as_written = Observation { seen: true, what: "not recovered".into(), sets: Vec::new() };
+        let as_written = Observation { seen: true, what: "not recovered".into() };
         let finding = Finding {
             rule: check_families().next().unwrap().rules[0],
             at: None,

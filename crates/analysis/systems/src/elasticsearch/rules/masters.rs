@@ -1,8 +1,9 @@
 //! Rules for master-eligible nodes, bootstrapping and discovery.
 
-use hadr_check::reproduction::fault;
-use hadr_check::{Finding, Rule, Severity, Symptom};
+use hadr_check::overrides::process_setting;
+use hadr_check::{Fault, Finding, Rule, Severity, Symptom, fault};
 use hadr_import::NO_SEEDS;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{ADMIN, Cluster, NODE, OUTAGE, ROLES, SEEDS, kill};
@@ -142,7 +143,7 @@ fn bootstrap(cluster: &Cluster<'_>, voters: &[&ProcessSpec]) -> Option<Finding> 
     );
     let faults = [
         fault("disk-wipe", name, "0s", "10s"),
-        format!(r#"{{kind="network-partition",target="{name}",from="{NODE}",at="1s",for="1m"}}"#),
+        Fault::on("network-partition", name).with("from", NODE).timed("1s", "1m"),
     ];
     let repro = cluster.reproduce(
         ADMIN,
@@ -150,7 +151,7 @@ fn bootstrap(cluster: &Cluster<'_>, voters: &[&ProcessSpec]) -> Option<Finding> 
         &faults,
         Symptom::TwoPrimaries,
     );
-    let repro = repro.with_fix(vec![format!("override.{name}.{INITIAL}=\"\"")]);
+    let repro = repro.with_fix(vec![process_setting(name, INITIAL, "")]);
     // With two voters, the other may be unable to continue.
     Some(if 2 < voters.len() { finding.with_reproduction(repro) } else { finding })
 }
@@ -179,6 +180,6 @@ fn one_seed(cluster: &Cluster<'_>, voters: &[&ProcessSpec]) -> Option<Finding> {
     let faults = [kill(seed.copied().as_slice()), vec![fault("kill", name, "20s", "5s")]].concat();
     let repro = cluster
         .reproduce(ADMIN, &format!("it restarts{condition}"), &faults, OUTAGE)
-        .set(format!("config.{NODE}.hadr.elasticsearch.client.hosts=\"{name}\""));
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("override.{name}.{SEEDS}=\"\"")])))
+        .set(Override::config(NODE, "hadr.elasticsearch.client.hosts", name));
+    Some(finding.with_reproduction(repro.with_fix(vec![process_setting(name, SEEDS, "")])))
 }

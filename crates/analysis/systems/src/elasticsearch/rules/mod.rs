@@ -1,16 +1,17 @@
 //! Rules for Elasticsearch's masters, discovery and shard copies.
 
-pub(crate) mod files;
-pub(crate) mod masters;
-pub(crate) mod removed;
-pub(crate) mod shards;
+mod files;
+mod masters;
+mod removed;
+mod shards;
 
 use std::collections::BTreeSet;
 
 use hadr_check::failure_domains::failure_domains;
-use hadr_check::reproduction::{Workload, fault};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Symptom};
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::{Design, Family, Fault, Finding, Reproduction, Rule, Symptom, Workload, fault};
 use hadr_core::engine::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 pub(super) const FAMILY: Family = Family {
@@ -121,15 +122,19 @@ impl<'a> Cluster<'a> {
         &self,
         service: &'static str,
         description: &str,
-        faults: &[String],
+        faults: &[Fault],
         symptom: Symptom,
     ) -> Reproduction {
-        Reproduction::new(description, Workload::Service(service, self.group), faults, symptom)
-            .set(format!("config.{NODE}.index.number_of_shards={}", self.nodes.len().min(128)))
-            .set("run.horizon=5m".to_string())
+        Reproduction::new(description, Workload::light(service, self.group), faults, symptom)
+            .set(Override::config(
+                NODE,
+                "index.number_of_shards",
+                integer(self.nodes.len().min(128)),
+            ))
+            .set(run_setting("horizon", "5m"))
     }
 }
 
-fn kill(nodes: &[&ProcessSpec]) -> Vec<String> {
+fn kill(nodes: &[&ProcessSpec]) -> Vec<Fault> {
     nodes.iter().map(|node| fault("kill", &node.name, "0s", "never")).collect()
 }

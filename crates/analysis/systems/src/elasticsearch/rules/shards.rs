@@ -1,7 +1,7 @@
 //! Rules for the number, placement and durability of shard copies.
 
-use hadr_check::reproduction::fault;
-use hadr_check::{Finding, Rule, Severity, Symptom};
+use hadr_check::{Finding, Rule, Severity, Symptom, fault};
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{Cluster, INDEX, NODE, OUTAGE, ROLES, ZONE, kill};
@@ -56,7 +56,7 @@ fn single_copy(cluster: &Cluster<'_>, data: &[&ProcessSpec], replicas: usize) ->
         _ => cluster
             .finding(&SINGLE_COPY, cluster.nodes[0], REPLICAS)
             .explain(impact, format!("Set {REPLICAS} to 1 on each index and index template."))
-            .with_reproduction(repro.with_fix(vec![format!("config.{NODE}.{REPLICAS}=1")])),
+            .with_reproduction(repro.with_fix(vec![Override::config(NODE, REPLICAS, 1)])),
     })
 }
 
@@ -103,8 +103,7 @@ fn asynchronous(cluster: &Cluster<'_>, data: &[&ProcessSpec]) -> Option<Finding>
         format!("Set {DURABILITY} to request on each index and index template."),
     );
     Some(
-        finding.with_reproduction(
-            repro.with_fix(vec![format!("config.{NODE}.{DURABILITY}=\"request\"")]),
-        ),
+        finding
+            .with_reproduction(repro.with_fix(vec![Override::config(NODE, DURABILITY, "request")])),
     )
 }

@@ -1,8 +1,9 @@
 //! Rules for the number and placement of the daemons that HBase needs.
 
 use hadr_check::failure_domains::failure_domains;
-use hadr_check::reproduction::{add_processes, fault};
-use hadr_check::{Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::{Finding, Reproduction, Rule, Severity, Symptom, fault};
+use hadr_scenario::Override;
 
 use super::{ADMIN, Cluster, MASTER, QUORUM, READ, REGION_SERVER, ZOOKEEPER_SERVERS, kill};
 
@@ -106,7 +107,7 @@ fn waits_for_all(cluster: &Cluster<'_>) -> Option<Finding> {
     faults.push(fault("kill", "active-hbase-master", &expired, "10s"));
     let description = "the Master restarts while a RegionServer is down";
     let repro = cluster.reproduce(description, ADMIN, &faults, Symptom::Outage);
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.hbase.{KEY}=1")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![Override::config("hbase", KEY, 1)])))
 }
 
 fn one_zookeeper(cluster: &Cluster<'_>) -> Option<Finding> {
@@ -132,6 +133,6 @@ fn one_zookeeper(cluster: &Cluster<'_>) -> Option<Finding> {
         &faults,
         Symptom::Outage,
     );
-    let fix = format!("config.hbase.{ZOOKEEPER_SERVERS}=\"{}\"", names.join(","));
+    let fix = Override::config("hbase", ZOOKEEPER_SERVERS, names.join(","));
     Some(finding.with_reproduction(repro.with_fix(vec![fix])))
 }

@@ -1,13 +1,13 @@
 //! Rules for HBase's daemons, timeouts and storage.
 
-pub(crate) mod daemons;
-pub(crate) mod files;
-pub(crate) mod timeouts;
+mod daemons;
+mod files;
+mod timeouts;
 
-use hadr_check::reproduction::{Workload, fault};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Symptom};
-use hadr_scenario::RawSetting;
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::{Design, Family, Fault, Finding, Reproduction, Rule, Symptom, Workload, fault};
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::{Override, RawSetting};
 
 pub(super) const FAMILY: Family = Family {
     name: "hbase",
@@ -67,7 +67,7 @@ struct Cluster<'a> {
     zookeepers: Vec<&'a ProcessSpec>,
 }
 
-fn kill(processes: &[&ProcessSpec]) -> Vec<String> {
+fn kill(processes: &[&ProcessSpec]) -> Vec<Fault> {
     processes.iter().map(|process| fault("kill", &process.name, "10s", "never")).collect()
 }
 
@@ -96,14 +96,18 @@ impl<'a> Cluster<'a> {
         &self,
         description: &str,
         service: &'static str,
-        faults: &[String],
+        faults: &[Fault],
         symptom: Symptom,
     ) -> Reproduction {
-        let workload = Workload::Service(service, self.masters[0].group.as_deref());
+        let workload = Workload::light(service, self.masters[0].group.as_deref());
         let horizon_s = 300 + self.session_ms().min(3_600_000) / 1_000;
         Reproduction::new(description, workload, faults, symptom)
-            .set(format!("config.hbase.hadr.hbase.regions={}", self.servers.len().min(1_000)))
-            .set("run.warm_up=90s".to_string())
-            .set(format!("run.horizon={horizon_s}s"))
+            .set(Override::config(
+                "hbase",
+                "hadr.hbase.regions",
+                integer(self.servers.len().min(1_000)),
+            ))
+            .set(run_setting("warm_up", "90s"))
+            .set(run_setting("horizon", &format!("{horizon_s}s")))
     }
 }

@@ -1,8 +1,9 @@
 //! Rules for HBase's sessions and for its clients' retries.
 
-use hadr_check::reproduction::fault;
-use hadr_check::{Finding, Origin, Rule, Severity, Symptom};
+use hadr_check::overrides::integer;
+use hadr_check::{Finding, Origin, Rule, Severity, Symptom, fault};
 use hadr_core::engine::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{Cluster, READ, kill};
@@ -84,7 +85,7 @@ fn capped(cluster: &Cluster<'_>) -> Option<Finding> {
     let faults = [fault("pause", &server.name, "10s", &format!("{pause_ms}ms"))];
     let description = format!("a RegionServer pauses for {} s", pause_ms / 1_000);
     let repro = cluster.reproduce(&description, READ, &faults, Symptom::Exit);
-    let fix = format!("config.zookeeper.maxSessionTimeout={}", pause_ms + 15_000);
+    let fix = Override::config("zookeeper", "maxSessionTimeout", integer(pause_ms + 15_000));
     Some(finding.with_reproduction(repro.with_fix(vec![fix])))
 }
 
@@ -98,7 +99,7 @@ fn slow_detection(cluster: &Cluster<'_>) -> Option<Finding> {
     let symptom = Symptom::Silence(SimDuration::from_secs(120));
     let repro =
         cluster.reproduce("a RegionServer is killed", READ, &kill(&cluster.servers[..1]), symptom);
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.hbase.{SESSION}=60000")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![Override::config("hbase", SESSION, 60000)])))
 }
 
 fn long_rpc(cluster: &Cluster<'_>) -> Option<Finding> {
@@ -129,7 +130,7 @@ fn long_rpc(cluster: &Cluster<'_>) -> Option<Finding> {
     let faults = [fault("pause", &cluster.servers[0].name, "10s", "never")];
     let symptom = Symptom::Silence(SimDuration::from_millis(recovery_ms));
     let repro = cluster.reproduce("a RegionServer hangs", READ, &faults, symptom);
-    let sets = long.iter().map(|(key, ..)| format!("config.hbase.{key}=60000"));
+    let sets = long.iter().map(|(key, ..)| Override::config("hbase", key, 60000));
     Some(finding.with_reproduction(repro.with_fix(sets.collect())))
 }
 
@@ -154,6 +155,6 @@ fn gives_up(cluster: &Cluster<'_>) -> Option<Finding> {
     );
     let faults = kill(&cluster.servers[cluster.servers.len() - 1..]);
     let repro = cluster.reproduce("a RegionServer is killed", READ, &faults, Symptom::FailedCalls);
-    let sets = changes.iter().map(|(key, value)| format!("config.hbase.{key}={value}"));
+    let sets = changes.iter().map(|(key, value)| Override::config("hbase", key, integer(*value)));
     Some(finding.with_reproduction(repro.with_fix(sets.collect())))
 }

@@ -2,9 +2,9 @@
 //!
 //! Based on Hadoop's `NameNodeProxiesClient` and `RetryPolicies.FailoverOnNetworkExceptionRetry`.
 
-use hadr_check::reproduction::{Workload, fault, hadoop, seconds};
+use hadr_check::reproduction::seconds;
 use hadr_check::{
-    Design, Family, Finding, Origin, Reproduction, Rule, Severity, SoleServer, Symptom,
+    Design, Family, Finding, Origin, Reproduction, Rule, Severity, SoleServer, Symptom, fault,
 };
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::file_system::linear_retry;
@@ -13,11 +13,13 @@ use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::syntax::diagnostic::{distance, nearest};
 
-use super::fixes::{CONFIGURED, PACKAGE, PROVIDER, provider};
+use super::fixes::{CONFIGURED, PACKAGE, PROVIDER, hadoop, provider};
+use super::scenarios::on_actives;
 use crate::hdfs::analysis::clients::{ATTEMPTS, RetryShortfall, retry_shortfall};
 use crate::hdfs::analysis::failover::can_fail_over;
 use crate::hdfs::analysis::names::nameservices;
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::{new_clients, shared_files, writers};
 
 const OBSERVER_READ: &str = "ObserverReadProxyProvider";
 /// The providers in [`PACKAGE`] that a client can use.
@@ -141,14 +143,10 @@ fn retries_dead_namenode(design: &Design<'_>, service: &Nameservice<'_>) -> Opti
         ),
         format!("{} = false", design.name_of(&effective)),
     );
-    let killed = [fault("kill", "active-namenode", "10s", "never")];
+    let killed = [on_actives("kill").timed("10s", "never")];
     let symptom = Symptom::Trouble(duration.scaled(1, 2).min(SimDuration::from_secs(240)));
-    let repro = Reproduction::new(
-        "the active NameNode is killed",
-        Workload::Writers(service.name),
-        &killed,
-        symptom,
-    );
+    let repro =
+        Reproduction::new("the active NameNode is killed", writers(service.name), &killed, symptom);
     let repro = repro.with_fix(vec![hadoop(&effective.name, "false")]);
     Some(Finding { drill: can_fail_over(design, service).then_some(repro), ..finding })
 }
@@ -178,13 +176,9 @@ fn stale_observer(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Find
     if service.observers.is_empty() {
         return Some(finding);
     }
-    let repro = Reproduction::new(
-        "clients start",
-        Workload::SharedFiles(service.name),
-        &[],
-        Symptom::MissedWrites,
-    )
-    .set(provider(service, OBSERVER_READ));
+    let repro =
+        Reproduction::new("clients start", shared_files(service.name), &[], Symptom::MissedWrites)
+            .set(provider(service, OBSERVER_READ));
     Some(finding.with_reproduction(repro.with_fix(vec![hadoop(STATE_CONTEXT, "true")])))
 }
 
@@ -194,7 +188,7 @@ fn no_provider(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     let with_fix = |finding: Finding, consequence: &str, exception, class: String| {
         let repro = Reproduction::new(
             "clients start",
-            Workload::Writers(service.name),
+            writers(service.name),
             &[],
             Symptom::Thrown(exception),
         );
@@ -373,8 +367,7 @@ fn pinned_reproduction(
     let killed = [fault("kill", &namenode.name, "10s", "60s")];
     let description =
         format!("{} is killed and restarts as a standby a minute later", namenode.name);
-    let repro =
-        Reproduction::new(&description, Workload::Writers(service.name), &killed, Symptom::Outage);
+    let repro = Reproduction::new(&description, writers(service.name), &killed, Symptom::Outage);
     let repro = repro.set(hadoop(PINNED_NAMENODE, &namenode.name));
     Some(repro.with_fix(vec![hadoop(PINNED_NAMENODE, "")]))
 }
@@ -392,8 +385,8 @@ fn too_few_retries(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fin
         ),
         format!("{ATTEMPTS} = 15"),
     );
-    let lost = [fault("power-loss", "active-namenode", "10s", "never")];
-    let load = Workload::NewClients(service.name);
+    let lost = [on_actives("power-loss").timed("10s", "never")];
+    let load = new_clients(service.name);
     let description = "the active NameNode's host loses power";
     let repro = Reproduction::new(description, load, &lost, Symptom::FailedCalls);
     Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "15")])))

@@ -4,14 +4,18 @@
 
 use std::collections::BTreeMap;
 
-use hadr_check::reproduction::{Workload, fault, hadoop, seconds};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::run_setting;
+use hadr_check::reproduction::seconds;
+use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
+use super::fixes::hadoop;
 use crate::hdfs::analysis::availability::serves_without;
 use crate::hdfs::analysis::datanodes::{have_own_hosts, have_spare};
 use crate::hdfs::nameservices::Nameservices;
+use crate::hdfs::workloads::file_writers;
 
 const ONE_RACK: Rule = Rule {
     id: "data/racks-unknown",
@@ -59,15 +63,15 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         return Vec::new();
     };
     let replicas = design.effective_value(namenode, "dfs.replication").text.parse().unwrap_or(3);
-    let files = Workload::Files(namenode.group.as_deref());
+    let files = || file_writers(namenode.group.as_deref());
     let mut found = Vec::from_iter(racks_unknown(design, namenode, replicas));
     let syncs = design.effective_value(datanode, SYNC_ON_CLOSE);
     if syncs.text == "false" {
         // Cut the power twice, because one cut may come just after a page cache flush.
         let cuts = ["10s", "160s"].map(|at| fault("power-loss", "datanode", at, "10s"));
         let repro =
-            Reproduction::new("all DataNodes lose power, twice", files, &cuts, Symptom::Lost);
-        let repro = repro.set("run.horizon=\"10m\"".to_string());
+            Reproduction::new("all DataNodes lose power, twice", files(), &cuts, Symptom::Lost);
+        let repro = repro.set(run_setting("horizon", "10m"));
         let finding = Finding::about(&UNSYNCED, design.source_of(&syncs)).explain(
             "If all DataNodes lose power at once, files written in the last 30 s are lost, even \
              if they were closed.",
@@ -83,7 +87,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     {
         let isolated = [fault("isolate", "busiest-datanode", "10s", "never")];
         let description = "a DataNode's host is isolated";
-        let repro = Reproduction::new(description, files, &isolated, Symptom::SomeWait);
+        let repro = Reproduction::new(description, files(), &isolated, Symptom::SomeWait);
         let waits = match duration {
             SimDuration::MAX => "indefinitely".to_string(),
             _ => format!("for {} s or more", seconds(duration)),
@@ -128,9 +132,9 @@ fn racks_unknown(design: &Design<'_>, namenode: &ProcessSpec, replicas: usize) -
     let rack = &topology.racks[largest].name;
     let faults = [fault("power-loss", &format!("rack:{rack}"), "10s", "never")];
     let description = format!("rack {rack} loses power");
-    let load = (Workload::Files(namenode.group.as_deref()), Some(elsewhere.as_str()));
-    let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Lost);
-    let repro = repro.set("run.warm_up=\"5m\"".to_string());
-    let overrides = vec![format!("config.core.{SCRIPT}=\"/etc/hadoop/conf/topology.sh\"")];
+    let load = file_writers(namenode.group.as_deref()).on(&format!("rack:{elsewhere}"));
+    let repro = Reproduction::new(&description, load, &faults, Symptom::Lost);
+    let repro = repro.set(run_setting("warm_up", "5m"));
+    let overrides = vec![Override::config("core", SCRIPT, "/etc/hadoop/conf/topology.sh")];
     Some(finding.with_reproduction(repro.with_fix(overrides)))
 }

@@ -2,17 +2,21 @@
 //!
 //! Based on Hadoop's `EditLogTailer`, `FSNamesystem.getNamespaceEditsDirs` and `ipc.Client`.
 
-use hadr_check::reproduction::{Workload, fault, hadoop, seconds};
+use hadr_check::overrides::{process_setting, run_setting};
+use hadr_check::reproduction::seconds;
 use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
 
+use super::fixes::hadoop;
+use super::scenarios::on_actives;
 use super::symptoms::REPLAYED_EDITS;
 use crate::hdfs::analysis::clients::{RPC, retry_shortfall};
 use crate::hdfs::analysis::failover::{can_fail_over, survives_host_loss};
 use crate::hdfs::analysis::fencing;
 use crate::hdfs::analysis::timeouts::host_failover_is_fast;
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::writers;
 
 const PERIOD: &str = "dfs.ha.tail-edits.period";
 const IN_PROGRESS: &str = "dfs.ha.tail-edits.in-progress";
@@ -92,8 +96,8 @@ fn standby_lag(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding
     if !can_fail_over(design, service) {
         return Some(finding);
     }
-    let killed = [fault("kill", "active-namenode", "50s", "never")];
-    let load = Workload::Writers(service.name);
+    let killed = [on_actives("kill").timed("50s", "never")];
+    let load = writers(service.name);
     let repro = Reproduction::new(
         "the active NameNode is killed",
         load,
@@ -124,10 +128,10 @@ fn images(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
             Finding::missing(&SHARED_DISK, anchor)
         }
     };
-    let busy = [fault("disk-stall", "active-namenode", "10s", "30s")];
+    let busy = [on_actives("disk-stall").timed("10s", "30s")];
     let symptom = Symptom::Silence(SimDuration::from_secs(25));
     let description = "the active NameNode's disk stalls for 30 s";
-    let repro = Reproduction::new(description, Workload::Writers(service.name), &busy, symptom);
+    let repro = Reproduction::new(description, writers(service.name), &busy, symptom);
     let finding = finding.explain(
         "Writing a multi-gigabyte fsimage delays edit log writes, which blocks clients. Stalls of \
          27 s and 47 s have been reported; the longer one caused a failover from a healthy \
@@ -182,16 +186,16 @@ fn clients_wait(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Findin
         ),
         fix.collect::<Vec<_>>().join("\n"),
     );
-    let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+    let lost = [on_actives("power-loss").timed("10s", "never")];
     let (threshold_s, horizon) =
         if limit.is_zero() { (900, "20m") } else { (limit.as_millis() / 1_000 - 1, "5m") };
     let symptom = Symptom::Silence(SimDuration::from_secs(threshold_s));
     let description = "the active NameNode's host loses power";
-    let repro = Reproduction::new(description, Workload::Writers(service.name), &lost, symptom);
-    let repro = repro.set(format!("run.horizon=\"{horizon}\""));
+    let repro = Reproduction::new(description, writers(service.name), &lost, symptom);
+    let repro = repro.set(run_setting("horizon", horizon));
     let overrides =
         limits.iter().map(|(key, value)| match design.origin == Origin::Client || *key == RPC {
-            true => format!("override.hdfs-client.{key}=\"{value}\""),
+            true => process_setting("hdfs-client", key, *value),
             false => hadoop(key, value),
         });
     Some(finding.with_reproduction(repro.with_fix(overrides.collect())))

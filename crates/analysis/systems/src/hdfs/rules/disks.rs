@@ -5,15 +5,17 @@
 
 use std::collections::BTreeSet;
 
-use hadr_check::reproduction::{Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{role_count, run_setting};
+use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
 use hadr_scenario::RawSetting;
 
+use super::fixes::hadoop;
 use crate::hdfs::analysis::datanodes::have_spare;
 use crate::hdfs::analysis::failover::can_fail_over;
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::{file_writers, writers};
 use crate::storage::{
     EPHEMERAL, TEMPORARY, ephemeral, is_ephemeral, is_temporary, loss_at_reboot,
     temporary_directory,
@@ -118,7 +120,7 @@ fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     );
     let description = "each JournalNode in turn pauses for 3 s";
     let symptom = Symptom::Silence(SimDuration::from_secs(2));
-    let repro = Reproduction::new(description, Workload::Writers(service.name), &faults, symptom);
+    let repro = Reproduction::new(description, writers(service.name), &faults, symptom);
     let repro = repro.with_fix(vec![hadoop(&effective.name, "10")]);
     let is_reproducible = 2 < service.journals.len() && can_fail_over(design, service);
     Some(Finding { drill: is_reproducible.then_some(repro), ..finding })
@@ -144,12 +146,7 @@ fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fin
         ),
         format!("{} = 1", design.name_of(&minimum)),
     );
-    let repro = Reproduction::new(
-        "all daemons start",
-        Workload::Writers(service.name),
-        &[],
-        Symptom::Outage,
-    );
+    let repro = Reproduction::new("all daemons start", writers(service.name), &[], Symptom::Outage);
     let repro = repro.with_fix(vec![hadoop(&minimum.name, "1")]);
     Some(Finding { drill: can_fail_over(design, service).then_some(repro), ..finding })
 }
@@ -199,12 +196,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let finding = directory(JOURNAL_DIR, default, ("A JournalNode", "/data/journal"));
         let wiped = [fault("disk-wipe", "journalnode", "10s", "30s")];
         let description = "all JournalNodes reboot with empty data directories";
-        let repro = Reproduction::new(
-            description,
-            Workload::Writers(service.name),
-            &wiped,
-            Symptom::Outage,
-        );
+        let repro = Reproduction::new(description, writers(service.name), &wiped, Symptom::Outage);
         found.extend(finding.map(|finding| finding.with_reproduction(repro)));
     }
     if let Some(service) = services.first() {
@@ -212,12 +204,7 @@ fn temporary(design: &Design<'_>) -> Vec<Finding> {
         let finding = directory(NAME_DIR, default, ("A NameNode", "/data/1/nn,/data/2/nn"));
         let wiped = [fault("disk-wipe", "namenode", "10s", "30s")];
         let description = "all NameNodes reboot with empty data directories";
-        let repro = Reproduction::new(
-            description,
-            Workload::Writers(service.name),
-            &wiped,
-            Symptom::Outage,
-        );
+        let repro = Reproduction::new(description, writers(service.name), &wiped, Symptom::Outage);
         // No reproduction for a single NameNode, which finds its image elsewhere in the model.
         let alone = service.namenodes.len() == 1;
         found.extend(
@@ -257,7 +244,7 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
     let symptom = Symptom::Trouble(SimDuration::from_secs(280));
     Some(finding.with_reproduction(Reproduction::new(
         description,
-        Workload::Writers(service),
+        writers(service),
         &lost,
         symptom,
     )))
@@ -276,8 +263,7 @@ fn one_replica(design: &Design<'_>) -> Option<Finding> {
         "Any DataNode disk failure loses files. NameNode HA does not protect against this.",
         fix,
     );
-    let Some(files) =
-        design.namespaces().first().map(|nameservice| Workload::Files(nameservice.name))
+    let Some(files) = design.namespaces().first().map(|nameservice| file_writers(nameservice.name))
     else {
         return Some(finding);
     };
@@ -285,7 +271,7 @@ fn one_replica(design: &Design<'_>) -> Option<Finding> {
     let mut repro = Reproduction::new("a DataNode loses its disk", files, &wiped, Symptom::Lost);
     if design.of_role("datanode").next().is_none() {
         // The imported files do not list DataNodes.
-        repro = repro.set("topology.roles.datanode=4".to_string());
+        repro = repro.set(role_count("datanode", 4));
     } else if !have_spare(design, 3) {
         return Some(finding);
     }
@@ -309,10 +295,9 @@ fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
     let last = &all.last()?.name;
     let down = [fault("kill", last, "10s", "600s")];
     let description = format!("{last} is down for 10 minutes while checkpoints run frequently");
-    let repro =
-        Reproduction::new(&description, Workload::Writers(service.name), &down, Symptom::Exit);
+    let repro = Reproduction::new(&description, writers(service.name), &down, Symptom::Exit);
     let repro = repro
-        .set("run.horizon=\"20m\"".to_string())
+        .set(run_setting("horizon", "20m"))
         .set(hadoop("dfs.namenode.checkpoint.period", "60"))
         .set(hadoop("dfs.namenode.checkpoint.check.period", "10"));
     Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "1000000")])))

@@ -2,15 +2,17 @@
 //!
 //! Based on Hadoop's `ZKFailoverController.doRun` and `NameNode.transitionToActive`.
 
+use hadr_check::overrides::{role_count, run_setting};
 use hadr_check::quorum::all_met;
-use hadr_check::reproduction::{Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{
+    Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault,
+};
 use hadr_core::engine::time::SimDuration;
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
 
-use super::fixes::{all_servers, partial_quorum_finding};
-use super::scenarios::without_controllers;
+use super::fixes::{all_servers, hadoop, partial_quorum_finding};
+use super::scenarios::{on_actives, without_controllers};
 use super::symptoms::DISCONNECTION;
 use crate::hdfs::analysis::connect_string::{
     QUORUM, connect_strings, has_bad_separator, is_bad_separator, is_malformed, malformed_quorum,
@@ -19,6 +21,7 @@ use crate::hdfs::analysis::failover::can_fail_over;
 use crate::hdfs::analysis::fencing;
 use crate::hdfs::analysis::timeouts::{SESSION, session_range};
 use crate::hdfs::nameservices::{Nameservice, Nameservices, ZKFC_SERVERS};
+use crate::hdfs::workloads::{readers, writers};
 use crate::zookeeper::ensemble::election_quorums;
 
 const AUTOMATIC: &str = "dfs.ha.automatic-failover.enabled";
@@ -123,12 +126,7 @@ fn observers_only(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Find
         "No NameNode becomes active, so all writes fail.",
         format!("{} = false\n(Set this on at least two NameNodes.)", design.name_of(&effective)),
     );
-    let repro = Reproduction::new(
-        "all daemons start",
-        Workload::Writers(service.name),
-        &[],
-        Symptom::Outage,
-    );
+    let repro = Reproduction::new("all daemons start", writers(service.name), &[], Symptom::Outage);
     let repro = repro.with_fix(vec![hadoop(&effective.name, "false")]);
     Some(Finding { drill: can_fail_over(design, service).then_some(repro), ..finding })
 }
@@ -147,8 +145,7 @@ fn two_locks(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
         Vec::from_iter(fix).join("\n"),
     );
     // The JournalNodes accept the later writer, so the earlier one exits.
-    let repro =
-        Reproduction::new("all daemons start", Workload::Writers(service.name), &[], Symptom::Exit);
+    let repro = Reproduction::new("all daemons start", writers(service.name), &[], Symptom::Exit);
     let repro = repro.with_fix(parents.iter().map(|own| hadoop(&own.name, &common)).collect());
     let is_reproducible = can_fail_over(design, service) && service.filer.is_none();
     Some(Finding { drill: is_reproducible.then_some(repro), ..finding })
@@ -158,7 +155,7 @@ fn no_standby(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding>
     let &[namenode] = service.namenodes.as_slice() else { return None };
     let place = design.first_of(&["dfs.namenode.rpc-address", "fs.defaultFS", "namenode"]);
     let killed = [fault("kill", &namenode.name, "10s", "never")];
-    let load = Workload::Writers(service.name);
+    let load = writers(service.name);
     let repro = Reproduction::new("the NameNode is killed", load, &killed, Symptom::Outage);
     let finding = Finding::missing(&NO_STANDBY, place).explain(
         "While the NameNode is down, all reads and writes fail. If its disks are lost, all \
@@ -182,8 +179,7 @@ fn manual(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     let first = &service.namenodes[0].name;
     let faults = [fault("kill", first, "40s", "never")];
     let description = "the first NameNode is made active manually and then killed";
-    let repro =
-        Reproduction::new(description, Workload::Writers(service.name), &faults, Symptom::Outage);
+    let repro = Reproduction::new(description, writers(service.name), &faults, Symptom::Outage);
     let repro = repro.set(hadoop(&effective.name, "false"));
     let mut lines = vec![format!("{} = true", design.name_of(&effective))];
     if design.first_of(&[QUORUM]).is_none() {
@@ -266,11 +262,10 @@ fn omitted_servers(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fin
         service.servers.len()
     );
     let killed = named.iter().map(|server| fault("kill", &server.name, "10s", "never"));
-    let faults = Vec::from_iter(killed.chain([fault("kill", "active-namenode", "60s", "never")]));
+    let faults = Vec::from_iter(killed.chain([on_actives("kill").timed("60s", "never")]));
     let description =
         format!("ZooKeeper is killed on {names}, and the active NameNode is killed 50 s later");
-    let repro =
-        Reproduction::new(&description, Workload::Writers(service.name), &faults, Symptom::Outage);
+    let repro = Reproduction::new(&description, writers(service.name), &faults, Symptom::Outage);
     let repro = can_fail_over(design, service).then(|| repro.with_fix(all_servers()));
     Some(Finding {
         drill: repro,
@@ -340,12 +335,12 @@ fn reconnect_reproduction(
     }
     let at = |nth: usize| session.times(2 * nth as u64 + 1);
     let reset = |nth| {
-        let ping = "kind=\"message-lost\",message=\"ZkClient.ping\",nth=1";
-        format!(
-            "{{{ping},target=\"{}\",at=\"{}s\",give_up=\"{session}s\"}}",
-            controller.name,
-            at(nth)
-        )
+        Fault::new("message-lost")
+            .with("message", "ZkClient.ping")
+            .with("nth", 1)
+            .with("target", &controller.name)
+            .with("at", format!("{}s", at(nth)))
+            .with("give_up", format!("{session}s"))
     };
     let resets = list.len() - unknown.len();
     let faults = Vec::from_iter(
@@ -353,17 +348,13 @@ fn reconnect_reproduction(
     );
     let description = "the extra host is down, and a failover controller is disconnected from each \
                   ZooKeeper server in turn";
-    let repro = Reproduction::new(
-        description,
-        Workload::Readers(service.name),
-        &faults,
-        DISCONNECTION.lasts(share),
-    );
+    let repro =
+        Reproduction::new(description, readers(service.name), &faults, DISCONNECTION.lasts(share));
     let sets = [
-        "topology.roles.zk-owner=1".to_string(),
+        role_count("zk-owner", 1),
         hadoop(ZKFC_SERVERS, &list.join(",")),
-        format!("run.stability={}s", at(1)),
-        format!("run.horizon={}s", at(resets + 2)),
+        run_setting("stability", &format!("{}s", at(1))),
+        run_setting("horizon", &format!("{}s", at(resets + 2))),
     ];
     Some(sets.into_iter().fold(repro, Reproduction::set).with_fix(all_servers()))
 }
@@ -374,8 +365,7 @@ fn waits_for_safe_mode(design: &Design<'_>, service: &Nameservice<'_>) -> Option
         return None;
     }
     let description = "all NameNodes start, and no DataNode has reported yet";
-    let repro =
-        Reproduction::new(description, Workload::Readers(service.name), &[], Symptom::Outage);
+    let repro = Reproduction::new(description, readers(service.name), &[], Symptom::Outage);
     let too_many = (design.of_role("datanode").count() + 1).to_string();
     let repro = repro.set(hadoop("dfs.namenode.safemode.min.datanodes", &too_many));
     let finding = Finding::about(&SAFEMODE, design.source_of(&effective)).explain(

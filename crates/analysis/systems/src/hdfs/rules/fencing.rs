@@ -2,19 +2,21 @@
 //!
 //! Based on Hadoop's `NodeFencer`, `SshFenceByTcpPort` and `ZKFailoverController.doFence`.
 
-use hadr_check::reproduction::{ACTIVE, Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::process_setting;
+use hadr_check::{Design, Family, Finding, Reproduction, Rule, Severity, Symptom, Workload};
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::fencing::methods::{Line, lines};
-use hadr_scenario::RawSetting;
+use hadr_scenario::{Override, RawSetting};
 
-use super::fixes::{CONFIGURED, provider};
+use super::fixes::{CONFIGURED, hadoop, provider};
+use super::scenarios::on_actives;
 use crate::hdfs::analysis::fencing::{
     Fencing, KEY_FILES, Method, configurations, is_valid, lacks_key, minimal_method,
     names_ed25519_key, names_public_key,
 };
 use crate::hdfs::analysis::timeouts::replaces_within;
 use crate::hdfs::nameservices::Nameservices;
+use crate::hdfs::workloads::{readers, writers};
 
 const MISSING: Rule = Rule {
     id: "fencing/missing",
@@ -135,8 +137,8 @@ impl Fencing<'_> {
         self.design.source_of(&self.text)
     }
 
-    fn writers(&self) -> Workload<'_> {
-        Workload::Writers(self.service.name)
+    fn writers(&self) -> Workload {
+        writers(self.service.name)
     }
 
     /// Names the affected NameNode, for messages.
@@ -153,7 +155,7 @@ impl Fencing<'_> {
 
     /// The fix that sets `methods` and any missing SSH key, as configuration lines and as
     /// overrides.
-    fn fix_for(&self, methods: &str) -> (String, Vec<String>) {
+    fn fix_for(&self, methods: &str) -> (String, Vec<Override>) {
         let mut lines = Vec::new();
         let mut sets = Vec::new();
         if methods != self.text.text.trim() {
@@ -219,7 +221,7 @@ impl Fencing<'_> {
             consequence += " This assumes Linux hosts: powershell(…) works only on Windows.";
         }
         let finding = Finding::about(&ALWAYS_FAILS, self.said()).explain(consequence, fix);
-        let killed = [fault("kill", "active-namenode", "10s", "never")];
+        let killed = [on_actives("kill").timed("10s", "never")];
         let repro = Reproduction::new(
             "the active NameNode is killed",
             self.writers(),
@@ -252,7 +254,7 @@ impl Fencing<'_> {
             ),
             format!("{KEY_FILES} = {KEY_FILE}"),
         );
-        let killed = [fault("kill", "active-namenode", "10s", "never")];
+        let killed = [on_actives("kill").timed("10s", "never")];
         let description = "the active NameNode is killed";
         let repro = Reproduction::new(description, self.writers(), &killed, Symptom::Outage);
         let repro = repro.set(hadoop(KEY_FILES, ""));
@@ -279,7 +281,7 @@ impl Fencing<'_> {
              promoted until the host recovers.",
             self.active()
         );
-        let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+        let lost = [on_actives("power-loss").timed("10s", "never")];
         let repro = Reproduction::new(POWER_LOSS, self.writers(), &lost, Symptom::Outage);
         let finding = Finding::about(&SSH_ALONE, self.said());
         if self.has_epochs() {
@@ -312,10 +314,9 @@ impl Fencing<'_> {
             ),
             self.fix_for(POWER_SWITCH).0,
         );
-        let cut = format!(
-            "{{kind=\"cut\",{ACTIVE},from=[\"zookeeper\",\"standby-namenode\"],at=\"10s\",\
-             for=\"4m\"}}"
-        );
+        let cut = on_actives("cut")
+            .with_list("from", &["zookeeper", "standby-namenode"])
+            .timed("10s", "4m");
         let description = "the active NameNode is partitioned from ZooKeeper and the standby for 4 \
                       minutes";
         let repro = Reproduction::new(description, self.writers(), &[cut], Symptom::TwoWriters);
@@ -351,11 +352,12 @@ impl Fencing<'_> {
         if is_late || !is_valid(self.design, self.service) || one.host == other.host {
             return Some(finding);
         }
-        let paused = [fault("pause", "active-namenode", "10s", "100s")];
-        let readers = Workload::Readers(self.service.name);
+        let paused = [on_actives("pause").timed("10s", "100s")];
+        let readers = readers(self.service.name);
         let description = "the active NameNode pauses for 100 s while its clients wait";
         let repro = Reproduction::new(description, readers, &paused, Symptom::StaleReads);
-        let mut repro = repro.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".into());
+        let mut repro =
+            repro.set(process_setting("hdfs-client", "ipc.client.rpc-timeout.ms", 120000));
         // The model accepts any key file.
         if no_key && !self.keys.text.is_empty() {
             repro = repro.set(hadoop(KEY_FILES, ""));
@@ -384,7 +386,7 @@ impl Fencing<'_> {
             ),
             "Run the command against a powered-off host and check its exit status.",
         );
-        let lost = [fault("power-loss", "active-namenode", "10s", "never")];
+        let lost = [on_actives("power-loss").timed("10s", "never")];
         let description = format!("{POWER_LOSS}, and the script {verb}");
         let mut repro = Reproduction::new(&description, self.writers(), &lost, Symptom::Outage);
         // The outcome must name the command exactly, but the overrides are printed.

@@ -1,8 +1,8 @@
 //! Suggested fixes that several rule families share.
 
-use hadr_check::reproduction::hadoop;
 use hadr_check::{Design, Finding, Rule};
 use hadr_import::host_and_port;
+use hadr_scenario::Override;
 
 use crate::hdfs::analysis::connect_string::quorum_of;
 use crate::hdfs::nameservices::{Nameservice, Nameservices, ZKFC_SERVERS};
@@ -12,8 +12,12 @@ pub(crate) const PROVIDER: &str = "dfs.client.failover.proxy.provider";
 pub(crate) const PACKAGE: &str = "org.apache.hadoop.hdfs.server.namenode.ha";
 pub(crate) const CONFIGURED: &str = "ConfiguredFailoverProxyProvider";
 
+pub(crate) fn hadoop(key: &str, value: &str) -> Override {
+    Override::config("hdfs", key, value)
+}
+
 /// The override that selects a built-in proxy provider in a reproduction.
-pub(crate) fn provider(service: &Nameservice<'_>, class: &str) -> String {
+pub(crate) fn provider(service: &Nameservice<'_>, class: &str) -> Override {
     hadoop(&service.suffixed(PROVIDER), &format!("{PACKAGE}.{class}"))
 }
 
@@ -54,6 +58,6 @@ pub(crate) fn partial_quorum_finding(
 }
 
 /// The override that gives the ZKFCs all servers.
-pub(crate) fn all_servers() -> Vec<String> {
+pub(crate) fn all_servers() -> Vec<Override> {
     vec![hadoop(ZKFC_SERVERS, "")]
 }

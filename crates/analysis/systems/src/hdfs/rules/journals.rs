@@ -2,10 +2,11 @@
 //!
 //! Based on Hadoop's `AsyncLoggerSet.getMajoritySize`.
 
-use hadr_check::reproduction::{Workload, add_processes, fault};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::{Design, Fault, Finding, Reproduction, Rule, Severity, Symptom, fault};
 
 use crate::hdfs::nameservices::Nameservice;
+use crate::hdfs::workloads::writers;
 use crate::quorum_size::is_badly_sized;
 
 pub(crate) const JOURNALS_FEW: Rule = Rule {
@@ -34,7 +35,7 @@ pub(crate) fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option
     let rule = if count < 3 { &JOURNALS_FEW } else { &JOURNALS_EVEN };
     let lost = count - count / 2; // The fewest failures that break the majority.
     let faults = service.journals.iter().take(lost);
-    let faults: Vec<String> =
+    let faults: Vec<Fault> =
         faults.map(|journal| fault("kill", &journal.name, "10s", "never")).collect();
     let description = match lost {
         1 => "one JournalNode is killed".to_string(),
@@ -59,8 +60,7 @@ pub(crate) fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option
         ),
     };
     let fix = format!("Run {} JournalNodes on separate hosts.", count + extra);
-    let repro =
-        Reproduction::new(&description, Workload::Writers(service.name), &faults, Symptom::Outage);
+    let repro = Reproduction::new(&description, writers(service.name), &faults, Symptom::Outage);
     let repro = Reproduction { advice: add_processes(design, JOURNALNODE, extra), ..repro };
     Some(Finding::about(rule, setting).explain(consequence, fix).with_reproduction(repro))
 }

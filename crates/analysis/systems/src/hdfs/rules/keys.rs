@@ -5,18 +5,20 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use hadr_check::reproduction::{FAULTS, Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
 use hadr_import::{MISSING_ROOT, printable_value};
 use hadr_scenario::RawSetting;
 use hadr_scenario::syntax::diagnostic::distance;
 
+use super::fixes::hadoop;
 use super::observed::fails_at_startup;
+use super::scenarios::{ignored_setting, on_actives};
 use crate::hdfs::analysis::failover::{can_fail_over, survives_host_loss};
 use crate::hdfs::analysis::names::SUFFIXED;
 use crate::hdfs::analysis::timeouts::{SESSION, session_range};
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::writers;
 
 const MISSPELT: Rule = Rule {
     id: "keys/misspelt",
@@ -217,12 +219,11 @@ fn startup_reproduction(
     let mut faults = vec![fault("kill", role, "10s", "never")];
     if role != "namenode" {
         description.push_str("; then the active NameNode is killed");
-        faults.push(fault("kill", "active-namenode", "90s", "never"));
+        faults.push(on_actives("kill").timed("90s", "never"));
     }
-    let repro =
-        Reproduction::new(&description, Workload::Writers(service.name), &faults, Symptom::Outage);
+    let repro = Reproduction::new(&description, writers(service.name), &faults, Symptom::Outage);
     faults[0] = fault("kill", role, "10s", "1s");
-    Some(repro.with_fix(vec![format!("{FAULTS}[{}]", faults.join(","))]))
+    Some(repro.with_fixed_faults(&faults))
 }
 
 /// Looks up a key, ignoring up to two suffix components.
@@ -307,7 +308,7 @@ fn other_release_reproduction(
     let default =
         row.stock_text(design.scenario.settings.config_of(service.namenodes[0]).profile());
     (default != setting.value)
-        .then(|| Reproduction::ignored_setting(service.name, hadoop(&setting.key, &default)))
+        .then(|| ignored_setting(service.name, hadoop(&setting.key, &default)))
 }
 
 fn overridden(setting: &RawSetting, winner: &RawSetting) -> Finding {
@@ -345,7 +346,7 @@ fn ignored_reproduction(
         return None;
     }
     Some(
-        Reproduction::ignored_setting(service.name, hadoop(key, effective_text))
+        ignored_setting(service.name, hadoop(key, effective_text))
             .with_fix(vec![hadoop(key, &setting.value)]),
     )
 }

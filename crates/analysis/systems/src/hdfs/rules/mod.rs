@@ -17,10 +17,11 @@ pub(crate) mod placement;
 pub(crate) mod routers;
 pub(crate) mod scenarios;
 pub(crate) mod streams;
-pub(crate) mod symptoms;
+mod symptoms;
 pub(crate) mod tenants;
 pub(crate) mod timeouts;
 
+use hadr_check::overrides::run_setting;
 use hadr_check::{Design, Finding, Rule, Symptom};
 
 use super::analysis::clients::clients_wait_for_tcp;
@@ -41,13 +42,13 @@ pub(super) fn revise_findings(design: &Design<'_>, findings: &mut Vec<Finding>) 
     let promotions = scenarios::promotions(design);
     let waits_for_tcp = clients_wait_for_tcp(design);
     for repro in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
-        promotions.iter().for_each(|command| repro.prepend_fault(command));
+        repro.setup.extend(promotions.iter().rev().cloned());
         // With the fix, clients of a failed host recover only after the TCP timeout.
         if let Some(fix) = &mut repro.advice
             && waits_for_tcp
             && repro.shows == Symptom::Outage
         {
-            fix.push("run.horizon=30m".to_string());
+            fix.push(run_setting("horizon", "30m"));
         }
     }
 }

@@ -5,21 +5,23 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use hadr_check::reproduction::{FAULTS, Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{process_setting, run_setting};
+use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::syntax::diagnostic::nearest;
 
-use super::scenarios::{checkpoint, without_controllers};
+use super::fixes::hadoop;
+use super::scenarios::{checkpoint, ignored_setting, on_actives, without_controllers};
 use crate::hdfs::analysis::connect_string::quorum_of;
 use crate::hdfs::analysis::failover::{can_fail_over, survives_host_loss};
 use crate::hdfs::analysis::names::{
     HTTP, LIFELINE, NAMENODES, PROVIDER, RPC, SERVICE_RPC, SHARED, SUFFIXED, listed, nameservices,
 };
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::writers;
 
 const UNKNOWN_SUFFIX: Rule = Rule {
     id: "names/suffix-of-nobody",
@@ -172,7 +174,7 @@ fn port_of_journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Fi
     let description = "the JournalNodes refuse every connection";
     Some(finding.with_reproduction(Reproduction::new(
         description,
-        Workload::Writers(service.name),
+        writers(service.name),
         &killed,
         Symptom::Outage,
     )))
@@ -219,18 +221,15 @@ fn port_conflict(
             ),
             "Assign a different port to each.",
         );
-        let faults = [("standby-namenode", "10s"), ("active-namenode", "20s")];
-        let faults = faults.map(|(target, at)| fault("kill", target, at, "never"));
+        let faults = [
+            fault("kill", "standby-namenode", "10s", "never"),
+            on_actives("kill").timed("20s", "never"),
+        ];
         let description = "the standby exits, and then the active NameNode is killed";
-        let repro = Reproduction::new(
-            description,
-            Workload::Writers(service.name),
-            &faults,
-            Symptom::Outage,
-        );
+        let repro = Reproduction::new(description, writers(service.name), &faults, Symptom::Outage);
         let repro = match *name == design.name_of(&controller) {
             true => without_controllers(service),
-            false => repro.with_fix(vec![format!("{FAULTS}[{}]", faults[1])]),
+            false => repro.with_fixed_faults(&faults[1..]),
         };
         let is_pair = design.of_role("namenode").count() == 2;
         Some(Finding {
@@ -251,13 +250,9 @@ fn pods_replaced(design: &Design<'_>) -> Option<Reproduction> {
     let address_change = |duration| fault("new-address", "jn-majority", "10s", duration);
     let description = "a majority of JournalNode pods are replaced";
     let symptom = Symptom::Silence(SimDuration::from_secs(30));
-    let repro = Reproduction::new(
-        description,
-        Workload::Writers(service.name),
-        &[address_change("30s")],
-        symptom,
-    );
-    Some(repro.with_fix(vec![format!("{FAULTS}[{}]", address_change("5s"))]))
+    let repro =
+        Reproduction::new(description, writers(service.name), &[address_change("30s")], symptom);
+    Some(repro.with_fixed_faults(&[address_change("5s")]))
 }
 
 /// A suffix that names no nameservice, or none of its NameNodes.
@@ -334,9 +329,8 @@ fn suffix_reproduction(
     }
     let busy = [("dfs.namenode.handler.count", "1"), ("hadr.namenode.call-work", "3ms")];
     let busy = busy.map(|(key, value)| hadoop(key, value));
-    let repro = busy
-        .into_iter()
-        .fold(Reproduction::ignored_setting(service.name, hadoop(name, "")), Reproduction::set);
+    let repro =
+        busy.into_iter().fold(ignored_setting(service.name, hadoop(name, "")), Reproduction::set);
     Some(repro.with_fix(vec![hadoop(name, &setting.value)]))
 }
 
@@ -389,7 +383,7 @@ fn wrong_http_host(design: &Design<'_>, http: &RawSetting) -> Option<Reproductio
     let repro = if design.effective_value(namenode, BIND_HOST).text.is_empty() {
         Reproduction::new(
             "the NameNodes start",
-            Workload::Writers(service.name),
+            writers(service.name),
             &[],
             Symptom::Thrown("BindException"),
         )
@@ -397,12 +391,12 @@ fn wrong_http_host(design: &Design<'_>, http: &RawSetting) -> Option<Reproductio
         let others = service.namenodes.iter().filter(|other| other.name != *name);
         let faults = Vec::from_iter(others.map(|other| fault("kill", &other.name, "0s", "20s")));
         let description = format!("the standby creates a checkpoint while {name} is active");
-        checkpoint(design, service, &description, &faults).set("run.warm_up=15s".to_string())
+        checkpoint(design, service, &description, &faults).set(run_setting("warm_up", "15s"))
     } else {
         return None;
     };
     let override_with = |wrong_http_host| {
-        format!("override.{name}.hadr.namenode.wrong-http-address={wrong_http_host}")
+        process_setting(name, "hadr.namenode.wrong-http-address", wrong_http_host)
     };
     Some(repro.set(override_with(true)).with_fix(vec![override_with(false)]))
 }

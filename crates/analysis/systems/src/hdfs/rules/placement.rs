@@ -6,15 +6,19 @@ use std::collections::BTreeSet;
 
 use hadr_check::failure_domains::{FailureDomain, failure_domains};
 use hadr_check::quorum::all_met;
-use hadr_check::reproduction::{Workload, fault};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{
+    Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, Workload, fault,
+};
 use hadr_scenario::model::ProcessSpec;
 
 use super::fixes::{all_servers, partial_quorum_finding};
+use super::scenarios::on_actives;
 use crate::hdfs::analysis::availability::{serves_without, write_quorums};
 use crate::hdfs::analysis::custom_journal;
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
+use crate::hdfs::workloads::writers;
 use crate::zookeeper::ensemble::election_quorums;
+use crate::zookeeper::rules::znode_writers;
 
 const HOST: Rule = Rule {
     id: "places/one-host",
@@ -100,9 +104,9 @@ fn plain_ensemble(design: &Design<'_>, servers: &[&ProcessSpec]) -> Option<Findi
         format!("Spread the ZooKeeper servers over three {kind}s, with fewer than half {at} each."),
     );
     let loss = [fault("power-loss", &format!("{}:{name}", domain.kind), "10s", "never")];
-    let load = (Workload::Ensemble, client_rack(design, domain));
+    let load = outside(design, domain, znode_writers());
     let description = format!("{kind} {name} loses power");
-    let repro = Reproduction::from_rack(&description, load, &loss, Symptom::Outage);
+    let repro = Reproduction::new(&description, load, &loss, Symptom::Outage);
     Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(repro), ..finding })
 }
 
@@ -184,12 +188,12 @@ fn election(
     let (at, run) = (if ["host", "node"].contains(&kind) { "on" } else { "in" }, list(servers));
     let faults = [
         fault("power-loss", &format!("{}:{name}", domain.kind), "10s", "never"),
-        fault("kill", "active-namenode", "60s", "never"),
+        on_actives("kill").timed("60s", "never"),
     ];
     let description =
         format!("{kind} {name} loses power, and the active NameNode is killed 50 s later");
-    let load = (Workload::Writers(service.name), client_rack(design, domain));
-    let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Outage);
+    let load = outside(design, domain, writers(service.name));
+    let repro = Reproduction::new(&description, load, &faults, Symptom::Outage);
     let setting = design.quorum_setting(Some(service));
     let finding = Finding::missing(&ELECTION, setting).explain(
         format!(
@@ -208,6 +212,13 @@ fn list<'a>(processes: impl Iterator<Item = &'a ProcessSpec>) -> String {
     match names.is_empty() {
         true => format!("{last} runs"),
         false => format!("{} and {last} run", names.join(", ")),
+    }
+}
+
+fn outside(design: &Design<'_>, domain: &FailureDomain<'_>, workload: Workload) -> Workload {
+    match client_rack(design, domain) {
+        Some(rack) => workload.on(&format!("rack:{rack}")),
+        None => workload,
     }
 }
 
@@ -267,16 +278,14 @@ fn finding(
     // First make a NameNode inside the failure domain active.
     let mut faults = Vec::new();
     if let (Some(lost), Some(other)) = (active.first(), others.first()) {
-        faults.push(format!(
-            "{{kind=\"admin\",target=\"{}\",command=\"haadmin-failover\",arguments=[\"{}\",\"{}\"],\
-             at=\"0s\"}}",
-            lost.name, other.name, lost.name
-        ));
+        let failover =
+            Fault::on("admin", &lost.name).running("haadmin-failover", &[&other.name, &lost.name]);
+        faults.push(failover.with("at", "0s"));
     }
     faults.push(fault("power-loss", &format!("{}:{name}", domain.kind), "40s", "never"));
     let description = format!("{kind} {name} loses power{while_active}");
-    let load = (Workload::Writers(service.name), client_rack(design, domain));
-    let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Outage);
+    let load = outside(design, domain, writers(service.name));
+    let repro = Reproduction::new(&description, load, &faults, Symptom::Outage);
     let setting = design.first_of(&["dfs.namenode.shared.edits.dir", "journalnode", "namenode"]);
     // If all quorums survive, the ZKFCs' incomplete connect string is the cause.
     let quorums =

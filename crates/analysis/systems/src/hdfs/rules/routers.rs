@@ -2,8 +2,12 @@
 //!
 //! Based on `Router`, `RouterRpcClient` and `RouterSafemodeService` in Hadoop 3.4.1.
 
-use hadr_check::reproduction::{Workload, fault, hadoop, quoted, seconds};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom,
+    Workload, fault,
+};
 use hadr_core::engine::config::Config;
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::router::keys;
@@ -11,8 +15,10 @@ use hadr_hdfs::router::options::{has_fairness, has_local_store, monitors, permit
 use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 
+use super::fixes::hadoop;
 use crate::hdfs::analysis::failover::can_fail_over;
 use crate::hdfs::nameservices::Nameservices;
+use crate::hdfs::workloads::writers;
 
 const SINGLE: Rule = Rule {
     id: "routers/single-router",
@@ -150,8 +156,8 @@ impl Checker<'_> {
         }
     }
 
-    fn reproduction(&self, description: &str, faults: &[String], shows: Symptom) -> Reproduction {
-        Reproduction::new(description, Workload::Writers(self.groups[0]), faults, shows)
+    fn reproduction(&self, description: &str, faults: &[Fault], shows: Symptom) -> Reproduction {
+        Reproduction::new(description, writers(self.groups[0]), faults, shows)
     }
 
     fn single(&self) -> Option<Finding> {
@@ -222,10 +228,10 @@ impl Checker<'_> {
         faults.push(fault("kill", &routers[0].name, "2m", "never"));
         let description =
             format!("{} is killed while {} is active", routers[0].name, namenode.name);
-        let load = Workload::Writers(namenode.group.as_deref());
+        let load = writers(namenode.group.as_deref());
         let minutes = (expiry + self.config.get(keys::CACHE_TTL)).as_millis() / 60_000 + 6;
         let repro = Reproduction::new(&description, load, &faults, Symptom::Outage)
-            .set(format!("run.horizon={minutes}m"))
+            .set(run_setting("horizon", &format!("{minutes}m")))
             .with_fix(vec![hadoop(key, &all)]);
         let is_shown = minutes <= 60 && self.can_take_over(namenode);
         Some(Finding { drill: is_shown.then_some(repro), ..finding })
@@ -253,7 +259,7 @@ impl Checker<'_> {
         let others = others.filter(|it| it.group == missed.group && it.name != missed.name);
         let faults = Vec::from_iter(others.map(|it| fault("kill", &it.name, "10s", "never")));
         let description = format!("{} becomes the only NameNode of its nameservice", missed.name);
-        let load = Workload::Writers(missed.group.as_deref());
+        let load = writers(missed.group.as_deref());
         let repro = Reproduction::new(&description, load, &faults, Symptom::Outage);
         let repro = repro.with_fix(vec![hadoop(key, &all)]);
         Some(Finding { drill: self.can_take_over(missed).then_some(repro), ..finding })
@@ -340,16 +346,13 @@ impl Checker<'_> {
             self.design.of_role("namenode").filter(|it| it.group.as_deref() == Some(second));
         let faults = Vec::from_iter(paused.map(|it| fault("stop", &it.name, "10s", "40s")));
         let clients = 8 * self.routers.len();
-        let load = format!(
-            "workload=[{{service=\"hdfs-meta-write\",clients=4,pace=\"1s\",group={}}},\
-             {{service=\"hdfs-bulk-write\",clients={clients},threads={count},pace=\"10s\",\
-             group={}}}]",
-            quoted(first),
-            quoted(second),
-        );
+        let writes = Clients::paced("hdfs-meta-write", 4, "1s").of_group(Some(first));
+        let flood =
+            Clients::paced("hdfs-bulk-write", clients, "10s").with("threads", integer(count));
+        let load = Workload::new(writes).and(flood.of_group(Some(second)));
         let description = format!("the NameNodes of {second} pause while clients write to {first}");
         let shows = Symptom::Trouble(SimDuration::from_secs(25));
-        let repro = self.reproduction(&description, &faults, shows).set(load);
+        let repro = Reproduction::new(&description, load, &faults, shows);
         let repro = repro.with_fix(fix.iter().map(|(key, value)| hadoop(key, value)).collect());
         let is_automatic = self.design.nameservices().iter().all(|service| service.automatic);
         let is_affordable = count.saturating_mul(clients as u64) <= 2_000;

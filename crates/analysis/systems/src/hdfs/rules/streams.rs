@@ -2,14 +2,16 @@
 //!
 //! Based on Hadoop's `ReplaceDatanodeOnFailure` and `DataStreamer`.
 
-use hadr_check::reproduction::{Workload, fault, hadoop};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_hdfs::keys::{
     DFS_CLIENT_REPLACE_DATANODE_BEST_EFFORT as BEST_EFFORT,
     DFS_CLIENT_REPLACE_DATANODE_ENABLE as ENABLE,
     DFS_CLIENT_REPLACE_DATANODE_MIN_REPLICATION as MIN_REPLICATION,
     DFS_CLIENT_REPLACE_DATANODE_POLICY as POLICY, DFS_REPLICATION,
 };
+
+use super::fixes::hadoop;
+use crate::hdfs::workloads::stream_writers;
 
 const NO_SPARE: Rule = Rule {
     id: "streams/no-spare-datanode",
@@ -78,7 +80,7 @@ fn no_spare(design: &Design<'_>, group: Option<&str>, left: u64) -> Finding {
         format!("{} = {left}\n(Or run more DataNodes than dfs.replication.)", MIN_REPLICATION.name),
     );
     let faults = [fault("kill", "busiest-datanode", "10s", "60s")];
-    let load = Workload::Streams(group);
+    let load = stream_writers(group);
     let repro = Reproduction::new("a DataNode is killed", load, &faults, Symptom::FailedCalls);
     finding.with_reproduction(repro.with_fix(vec![hadoop(MIN_REPLICATION.name, &left.to_string())]))
 }

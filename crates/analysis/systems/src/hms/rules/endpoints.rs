@@ -2,12 +2,15 @@
 //!
 //! Based on HAProxy's health checks and retries, keepalived with IPVS, and the JVM's DNS cache.
 
-use hadr_check::reproduction::{Workload, fault, quoted, seconds};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{process_setting, run_setting};
+use hadr_check::reproduction::seconds;
+use hadr_check::{Design, Fault, Finding, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::keys::{SOCKET_TIMEOUT, TIMEOUT_MAX};
+use super::table_creators;
 use crate::keepalived::rules::DEAD_ROUTE;
 
 pub(super) const NO_REDISPATCH: Rule = Rule {
@@ -75,7 +78,7 @@ pub(super) fn closes_dead_connections(design: &Design<'_>) -> bool {
 }
 
 /// Fails a Metastore while the clients are down. They restart `after_s` seconds later.
-fn failure_before_connect(kind: &str, metastore: &ProcessSpec, after_s: u64) -> [String; 2] {
+fn failure_before_connect(kind: &str, metastore: &ProcessSpec, after_s: u64) -> [Fault; 2] {
     let downtime = format!("{}s", after_s + 1);
     [fault("kill", "hms-client", "9s", &downtime), fault(kind, &metastore.name, "10s", "never")]
 }
@@ -95,17 +98,16 @@ pub(super) fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
     (redispatch.text != "yes").then(|| {
         let description = "a Metastore is killed, and clients connect with retries disabled";
         let faults = failure_before_connect("kill", metastore, 0);
-        let repro = Reproduction::new(description, Workload::Tables, &faults, Symptom::FailedCalls);
-        let repro = repro.set("override.hms-client.metastore.failure.retries=0".to_string());
+        let repro = Reproduction::new(description, table_creators(), &faults, Symptom::FailedCalls);
+        let repro = repro.set(process_setting("hms-client", "metastore.failure.retries", 0));
         let finding = Finding::about(&NO_REDISPATCH, design.source_of(&redispatch)).explain(
             "If a Metastore dies, each client that HAProxy still routes to it uses up one \
              attempt. A client with no retries left fails, although another Metastore is \
              available.",
             "option redispatch",
         );
-        finding.with_reproduction(
-            repro.with_fix(vec![format!("override.{}.redispatch=yes", proxy.role)]),
-        )
+        let corrected = process_setting(&proxy.role, "redispatch", "yes");
+        finding.with_reproduction(repro.with_fix(vec![corrected]))
     })
 }
 
@@ -129,14 +131,12 @@ pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
     let description = "a Metastore's host is isolated, and clients connect 30 s later";
     let repro = Reproduction::new(
         description,
-        Workload::Tables,
+        table_creators(),
         &faults,
         Symptom::Trouble(SimDuration::from_secs(1)),
     );
-    Some(
-        finding
-            .with_reproduction(repro.with_fix(vec![format!("override.{}.check=yes", proxy.role)])),
-    )
+    let corrected = process_setting(&proxy.role, "check", "yes");
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }
 
 pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
@@ -176,26 +176,26 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
     let isolated = [fault("isolate", "busiest-metastore", "10s", "never")];
     let description = "a Metastore's host is isolated";
     let repro =
-        Reproduction::new(description, Workload::Tables, &isolated, Symptom::Trouble(TIMEOUT_MAX));
-    let overrides = vec![format!("config.keepalived.{}=1", quoted(EXPIRE))];
+        Reproduction::new(description, table_creators(), &isolated, Symptom::Trouble(TIMEOUT_MAX));
+    let overrides = vec![Override::config("keepalived", EXPIRE, 1)];
     found.push(finding.with_reproduction(repro.with_fix(overrides)));
     found
 }
 
 /// The phase of the check loop is random, but `lvs/up` always comes right after a check.
 fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Reproduction {
-    let kill = |when: &str| format!("{{kind=\"kill\",target=\"{metastore}\",{when}}}");
+    let kill = || Fault::on("kill", metastore);
     let faults = [
-        kill("at=\"10s\",until={note=\"lvs/down\"}"),
-        kill("on={note=\"lvs/up\"},until=\"never\""),
+        kill().with("at", "10s").with_trigger("until", "note", "lvs/down"),
+        kill().with_trigger("on", "note", "lvs/up").with("until", "never"),
     ];
     let description = "a Metastore dies just after a health check";
-    let loops = |count| quoted(&format!("{}ms", delay_loop.times(count).as_millis()));
-    Reproduction::new(description, Workload::Tables, &faults, DEAD_ROUTE.lasts(delay_loop))
-        .set(format!("run.warm_up={}", loops(2)))
-        .set(format!("run.stability={}", loops(2)))
-        .set(format!("run.horizon={}", loops(8)))
-        .with_fix(vec!["config.keepalived.delay_loop=5".to_string()])
+    let loops = |count| format!("{}ms", delay_loop.times(count).as_millis());
+    Reproduction::new(description, table_creators(), &faults, DEAD_ROUTE.lasts(delay_loop))
+        .set(run_setting("warm_up", &loops(2)))
+        .set(run_setting("stability", &loops(2)))
+        .set(run_setting("horizon", &loops(8)))
+        .with_fix(vec![Override::config("keepalived", "delay_loop", 5)])
 }
 
 pub(super) fn dns_cached_forever(design: &Design<'_>) -> Option<Finding> {
@@ -204,8 +204,8 @@ pub(super) fn dns_cached_forever(design: &Design<'_>) -> Option<Finding> {
     let effective = design.effective_value(design.of_role("metastore").next()?, CACHE);
     let killed = [fault("kill", "busiest-metastore", "10s", "never")];
     let description = "the Metastore that the DNS name points to is killed";
-    let repro = Reproduction::new(description, Workload::Tables, &killed, Symptom::Outage);
-    let overrides = vec![format!("config.hive.{CACHE}=30")];
+    let repro = Reproduction::new(description, table_creators(), &killed, Symptom::Outage);
+    let overrides = vec![Override::config("hive", CACHE, 30)];
     let finding = Finding::about(&DNS_CACHED_FOREVER, design.source_of(&effective)).explain(
         "After the DNS name moves to another Metastore, running clients keep using the old \
          address until they are restarted.",

@@ -6,10 +6,14 @@
 pub(crate) mod endpoints;
 pub(crate) mod keys;
 
-use hadr_check::reproduction::{INSERTS, Workload, add_second, fault, seconds};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{add_second, run_setting};
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom,
+    Workload, fault,
+};
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::RawSetting;
+use hadr_scenario::{Override, RawSetting};
 
 use self::keys::{DATABASE_URL, SOCKET_TIMEOUT, TIMEOUT_MAX};
 use crate::hdfs::rules::fixes::PACKAGE;
@@ -94,7 +98,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     if count("metastore") == 1 && is_named(&URIS) {
         let description = "the only Metastore is killed";
         let killed = [fault("kill", "busiest-metastore", "10s", "never")];
-        let repro = Reproduction::new(description, Workload::Tables, &killed, Symptom::Outage);
+        let repro = Reproduction::new(description, table_creators(), &killed, Symptom::Outage);
         let finding = Finding::about(&ONE_METASTORE, design.first_of(&URIS)).explain(
             "While the Metastore is down, tables cannot be created, altered or looked up.",
             format!("{} = thrift://HOST1:9083,thrift://HOST2:9083", URIS[1]),
@@ -163,7 +167,7 @@ fn long_client_timeout(design: &Design<'_>) -> Option<Finding> {
     let description = "a Metastore's host is isolated while calls are in flight";
     let repro = Reproduction::new(
         description,
-        Workload::Tables,
+        table_creators(),
         &isolated,
         Symptom::Trouble(timeout.min(TIMEOUT_MAX.times(2))),
     );
@@ -184,7 +188,7 @@ fn long_client_timeout(design: &Design<'_>) -> Option<Finding> {
     let overrides =
         [(SOCKET_TIMEOUT, RECOMMENDED_TIMEOUT), (CONNECT_TIMEOUT, RECOMMENDED_CONNECT_TIMEOUT)];
     let overrides =
-        overrides.map(|(key, duration)| format!("config.hive.{key}={duration}")).to_vec();
+        overrides.map(|(key, duration)| Override::config("hive", key, duration)).to_vec();
     Some(finding.with_reproduction(repro.with_fix(overrides)))
 }
 
@@ -204,7 +208,7 @@ fn active_not_cached(design: &Design<'_>) -> Option<Finding> {
         let description = "a NameNode's host is isolated";
         let repro = Reproduction::new(
             description,
-            Workload::Tables,
+            table_creators(),
             &isolated,
             Symptom::Trouble(PERSISTENT),
         );
@@ -220,12 +224,13 @@ fn active_not_cached(design: &Design<'_>) -> Option<Finding> {
         );
         // Isolating the host must not also stop a Metastore or its database.
         let mut others = design.of_role("metastore").chain(design.of_role("database"));
-        let repro = repro.with_fix(vec![format!("config.hive.{HEDGES}=true")]);
+        let repro = repro.with_fix(vec![Override::config("hive", HEDGES, true)]);
         Finding { drill: others.all(|it| it.host != first.host).then_some(repro), ..finding }
     })
 }
 
 fn orphaned_locks(design: &Design<'_>) -> Option<Finding> {
+    const INSERTS: &str = "hive-insert";
     const THREADS: &str = "metastore.housekeeping.threads.on";
     const ELECTION: &str = "metastore.housekeeping.leader.election";
     let manager = design.all_of("hive.txn.manager").find(|it| it.value.ends_with("DbTxnManager"));
@@ -240,16 +245,17 @@ fn orphaned_locks(design: &Design<'_>) -> Option<Finding> {
     let has_housekeeping = 0 < count_with(THREADS, "true") || 1 < count_with(ELECTION, "lock");
     let threads = design.effective_value(design.of_role("metastore").next()?, THREADS);
     ((manager.is_some() || locks) && !has_housekeeping).then(|| {
-        let isolated = "{kind=\"silence\",target=\"actor\",on={mark=\"hive/table-locked\"},\
-                      until=\"never\"}";
+        let isolated = Fault::on("silence", "actor")
+            .with_trigger("on", "mark", "hive/table-locked")
+            .with("until", "never");
         let description = "a writer's host is isolated while it holds a table lock";
         let repro = Reproduction::new(
             description,
-            Workload::Inserts,
-            &[isolated.to_string()],
+            Workload::new(Clients::paced(INSERTS, 2, "30s")),
+            &[isolated],
             Symptom::Outage,
         );
-        let repro = repro.set("run.horizon=15m".to_string()).set("run.noticeable=60s".to_string());
+        let repro = repro.set(run_setting("horizon", "15m")).set(run_setting("noticeable", "60s"));
         let finding = Finding::about(&ORPHANED_LOCKS, design.source_of(&threads).or(manager))
             .explain(
                 "If a client's host fails during a statement, other statements on that table block \
@@ -259,6 +265,11 @@ fn orphaned_locks(design: &Design<'_>) -> Option<Finding> {
                     design.name_of(&threads)
                 ),
             );
-        finding.with_reproduction(repro.with_fix(vec![format!("config.hive.{THREADS}=true")]))
+        finding.with_reproduction(repro.with_fix(vec![Override::config("hive", THREADS, true)]))
     })
+}
+
+/// The workload of reproductions that need a Metastore.
+pub(crate) fn table_creators() -> Workload {
+    Workload::new(Clients::paced("hms-ddl", 6, "1s"))
 }

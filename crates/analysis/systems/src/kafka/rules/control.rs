@@ -1,8 +1,9 @@
 //! Rules for the KRaft quorum and for brokers' sessions.
 
 use hadr_check::failure_domains::failure_domains;
-use hadr_check::reproduction::add_processes;
+use hadr_check::overrides::add_processes;
 use hadr_check::{Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_scenario::Override;
 
 use super::{ADMIN, CONTROLLER, Cluster, PRODUCE, QUORUM_KEYS, SESSION};
 
@@ -105,7 +106,7 @@ fn short_session(cluster: &Cluster<'_>) -> Option<Finding> {
     );
     let repro = cluster.reproduce("no fault is injected", PRODUCE, &[], Symptom::Failover);
     let sets =
-        vec![format!("config.kafka.{HEARTBEAT}=2000"), format!("config.kafka.{SESSION}=9000")];
+        vec![Override::config("kafka", HEARTBEAT, 2000), Override::config("kafka", SESSION, 9000)];
     Some(finding.with_reproduction(repro.with_fix(sets)))
 }
 
@@ -126,8 +127,5 @@ fn one_server(cluster: &Cluster<'_>) -> Option<Finding> {
         format!("While {} is down, {NO_CONTROLLER}.", design.host(server)),
         format!("List {hosts} in zookeeper.connect, with any chroot once, at the end."),
     );
-    Some(
-        finding
-            .with_reproduction(repro.with_fix(vec![format!("config.kafka.{SERVERS}=\"{names}\"")])),
-    )
+    Some(finding.with_reproduction(repro.with_fix(vec![Override::config("kafka", SERVERS, names)])))
 }

@@ -1,17 +1,17 @@
 //! Rules for Kafka's replication, controllers and producers.
 
 pub(crate) mod addresses;
-pub(crate) mod control;
-pub(crate) mod domains;
-pub(crate) mod files;
+mod control;
+mod domains;
+mod files;
 pub(crate) mod mirrormaker;
-pub(crate) mod records;
-pub(crate) mod servers;
+mod records;
+mod servers;
 
-use hadr_check::reproduction::{Workload, fault};
-use hadr_check::{Design, Family, Finding, Reproduction, Rule, Symptom};
-use hadr_scenario::RawSetting;
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::{Design, Family, Fault, Finding, Reproduction, Rule, Symptom, Workload, fault};
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::{Override, RawSetting};
 
 pub(super) const FAMILY: Family = Family {
     name: "kafka",
@@ -120,7 +120,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Kills processes at one stage, for a number of stages or permanently.
-    fn kill(&self, processes: &[&ProcessSpec], at: u64, stages: Option<u64>) -> Vec<String> {
+    fn kill(&self, processes: &[&ProcessSpec], at: u64, stages: Option<u64>) -> Vec<Fault> {
         let until = stages.map_or("never".to_string(), |count| self.stages(count));
         processes
             .iter()
@@ -133,11 +133,14 @@ impl<'a> Cluster<'a> {
         &self,
         description: &str,
         service: &'static str,
-        faults: &[String],
+        faults: &[Fault],
         symptom: Symptom,
     ) -> Reproduction {
-        Reproduction::new(description, Workload::Service(service, self.group), faults, symptom)
-            .set(format!("sizes.kafka-partitions={}", self.brokers.len().min(1_000)))
-            .set(format!("run.horizon={}", self.stages(6)))
+        Reproduction::new(description, Workload::light(service, self.group), faults, symptom)
+            .set(Override::new(
+                &["sizes", "kafka-partitions"],
+                integer(self.brokers.len().min(1_000)),
+            ))
+            .set(run_setting("horizon", &self.stages(6)))
     }
 }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use hadr_check::reproduction::{add_processes, fault};
-use hadr_check::{Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{add_processes, integer};
+use hadr_check::{Finding, Reproduction, Rule, Severity, Symptom, fault};
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::servers::OFFSETS_FACTOR;
@@ -90,7 +91,10 @@ fn with_three_replicas(
         0 => (Some(Vec::new()), ""),
         lacking => (add_processes(cluster.design, BROKER, lacking), "This needs three brokers. "),
     };
-    let sets = vec![format!("config.kafka.{FACTOR}={factor}"), format!("config.kafka.{MIN_ISR}=2")];
+    let sets = vec![
+        Override::config("kafka", FACTOR, integer(factor)),
+        Override::config("kafka", MIN_ISR, 2),
+    ];
     let advice = added.map(|added| [added, sets].concat());
     // With this minimum, an offsets topic with fewer replicas would have none to spare.
     let is_low = cluster.design.all_of(OFFSETS_FACTOR).any(|it| ["1", "2"].contains(&&*it.value));
@@ -156,7 +160,7 @@ fn unclean(cluster: &Cluster<'_>) -> Option<Finding> {
          are lost, even with acks=all and intact disks.",
         format!("{KEY} = false"),
     );
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.kafka.{KEY}=false")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![Override::config("kafka", KEY, false)])))
 }
 
 fn racks(cluster: &Cluster<'_>, factor: usize) -> Option<Finding> {
@@ -183,7 +187,7 @@ fn weak_acks(cluster: &Cluster<'_>, producer: &ProcessSpec) -> Option<Finding> {
     }
     let quorum = if cluster.voters.is_empty() { "zookeeper" } else { CONTROLLER };
     let cut = fault("network-partition", &cluster.brokers.last()?.name, "0s", &cluster.stages(1));
-    let cut = cut.replace('}', &format!(",from=[\"{BROKER}\",\"{quorum}\"]}}"));
+    let cut = cut.with_list("from", &[BROKER, quorum]);
     let description = "a leader is cut off from the other servers";
     let repro = cluster.reproduce(description, PRODUCE, &[cut], Symptom::Forgotten);
     let finding = cluster.finding(&WEAK_ACKS, producer, "acks").explain(
@@ -191,9 +195,8 @@ fn weak_acks(cluster: &Cluster<'_>, producer: &ProcessSpec) -> Option<Finding> {
          it rejoins. The producer sees no error.",
         "acks = all",
     );
-    Some(
-        finding.with_reproduction(repro.with_fix(vec!["config.kafka-client.acks=all".to_string()])),
-    )
+    let corrected = Override::config("kafka-client", "acks", "all");
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }
 
 fn gives_up(cluster: &Cluster<'_>, producer: &ProcessSpec) -> Option<Finding> {
@@ -212,6 +215,6 @@ fn gives_up(cluster: &Cluster<'_>, producer: &ProcessSpec) -> Option<Finding> {
         "If a leader hangs or loses power, sends fail although another replica takes over.",
         Vec::from_iter(fixes().map(|(key, value)| format!("{key} = {value}"))).join("\n"),
     );
-    let sets = fixes().map(|(key, value)| format!("config.kafka-client.{key}={value}"));
+    let sets = fixes().map(|(key, value)| Override::config("kafka-client", key, integer(*value)));
     Some(finding.with_reproduction(repro.with_fix(sets.collect())))
 }

@@ -2,15 +2,20 @@
 //!
 //! Based on MariaDB and MySQL replication and Orchestrator's `recoverDeadMaster`.
 
-use hadr_check::reproduction::{Workload, add_processes, admin, fault, quoted, seconds};
-use hadr_check::{Design, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::add_processes;
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, Workload, fault,
+};
 use hadr_core::engine::time::SimDuration;
 use hadr_import::read_timeout;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::promotable::{commits_may_block, has_patroni, members};
 use super::replication::{GROUP_NAME, GROUPS, promotion, replicated};
 use crate::hms::rules::keys::{DATABASE_URL, SOCKET_TIMEOUT, TIMEOUT_MAX};
+use crate::hms::rules::table_creators;
 
 pub(crate) const RELAY_LOG_LOST: Rule = Rule {
     id: "statements/relay-log-thrown-away",
@@ -119,8 +124,8 @@ pub(crate) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
         ),
     );
     Some(finding.with_reproduction(isolated_replicas(design, primary, replica).with_fix(vec![
-        format!("config.mysql.{SEMI_SYNC}=ON"),
-        format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
+        Override::config("mysql", SEMI_SYNC, "ON"),
+        Override::config("mysql", SEMI_SYNC_TIMEOUT, 10000),
     ])))
 }
 
@@ -187,7 +192,7 @@ fn isolated_replicas(
         replicas.map(|process| fault("isolate", &process.name, "10s", "7s")).collect();
     faults.extend([fault("power-loss", &primary.name, "15s", "never"), promotion(promoted, "18s")]);
     let description = "the primary loses power while the replicas are isolated for 7 s";
-    Reproduction::new(description, Workload::Tables, &faults, Symptom::Forgotten)
+    Reproduction::new(description, table_creators(), &faults, Symptom::Forgotten)
 }
 
 /// Applies only to scenarios, since configuration files do not show whether backups exist.
@@ -196,7 +201,7 @@ pub(crate) fn no_backup(design: &Design<'_>) -> Option<Finding> {
     let has_replica = databases.nth(1).is_some();
     let lacks_backup = design.of_role("database-backup").next().is_none();
     (design.origin == Origin::Scenario && has_replica && lacks_backup).then(|| {
-        let mistake = [admin("database-damage", &[], "10s")];
+        let mistake = [Fault::new("admin").running("database-damage", &[]).with("at", "10s")];
         let description = "the rows of a table are deleted by accident";
         let finding = Finding::missing(&NO_BACKUP, None).explain(
             "An accidental DELETE without WHERE reaches every replica within a second, leaving no \
@@ -205,7 +210,7 @@ pub(crate) fn no_backup(design: &Design<'_>) -> Option<Finding> {
         );
         finding.with_reproduction(Reproduction::new(
             description,
-            Workload::Tables,
+            table_creators(),
             &mistake,
             Symptom::Forgotten,
         ))
@@ -230,11 +235,8 @@ pub(crate) fn short_semi_sync_timeout(design: &Design<'_>) -> Option<Finding> {
             design.name_of(&effective)
         ),
     );
-    Some(
-        finding.with_reproduction(
-            repro.with_fix(vec![format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000")]),
-        ),
-    )
+    let corrected = Override::config("mysql", SEMI_SYNC_TIMEOUT, 10000);
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }
 
 pub(crate) fn writable_after_restart(design: &Design<'_>) -> Option<Finding> {
@@ -246,7 +248,7 @@ pub(crate) fn writable_after_restart(design: &Design<'_>) -> Option<Finding> {
     }
     let faults = [fault("kill", &primary.name, "10s", "30s"), promotion(replica, "20s")];
     let description = "the primary is killed and restarts after the replica is promoted";
-    let repro = Reproduction::new(description, Workload::Tables, &faults, Symptom::TwoPrimaries);
+    let repro = Reproduction::new(description, table_creators(), &faults, Symptom::TwoPrimaries);
     let finding = Finding::about(&WRITABLE_AFTER_RESTART, design.source_of(&effective)).explain(
         "If the old primary restarts after a failover, two servers accept writes (split brain). \
          Tables created on the old primary are lost when it is rebuilt as a replica.",
@@ -256,7 +258,9 @@ pub(crate) fn writable_after_restart(design: &Design<'_>) -> Option<Finding> {
              RecoverNonWriteableMaster.)"
         ),
     );
-    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.mysql.{READ_ONLY}=ON")])))
+    Some(
+        finding.with_reproduction(repro.with_fix(vec![Override::config("mysql", READ_ONLY, "ON")])),
+    )
 }
 
 pub(crate) fn even_group(design: &Design<'_>) -> Option<Finding> {
@@ -287,7 +291,7 @@ pub(crate) fn even_group(design: &Design<'_>) -> Option<Finding> {
         let description = "half of the members are killed";
         let repro = Reproduction::new(
             description,
-            Workload::Tables,
+            table_creators(),
             &half.collect::<Vec<_>>(),
             Symptom::Outage,
         );
@@ -340,12 +344,12 @@ pub(crate) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     }
     let description = "the primary database hangs, is powered off, and a replica is promoted";
     let repro =
-        Reproduction::new(description, Workload::Tables, &faults, Symptom::Trouble(TIMEOUT_MAX));
+        Reproduction::new(description, table_creators(), &faults, Symptom::Trouble(TIMEOUT_MAX));
     // The pool validates connections idle for over 500 ms. A busy workload also hits unvalidated
     // ones.
-    let busy = "workload=[{service=\"hms-ddl\",clients=6,pace=\"100ms\"}]";
-    let repro = repro.set(busy.to_string());
-    let overrides = vec![format!("config.hive.{DATABASE_URL}={}", quoted(fix))];
+    let busy = Workload::new(Clients::paced("hms-ddl", 6, "100ms"));
+    let repro = Reproduction { workload: busy, ..repro };
+    let overrides = vec![Override::config("hive", DATABASE_URL, fix)];
     Some(finding.with_reproduction(repro.with_fix(overrides)))
 }
 
@@ -372,15 +376,10 @@ pub(crate) fn broken_sessions(design: &Design<'_>) -> Option<Finding> {
     let is_unlimited =
         lifetime.span.is_none_or(|duration| duration.is_zero() || duration == SimDuration::MAX);
     (is_mysql && is_affected_release && is_unlimited).then(|| {
-        let lost = "{kind=\"message-lost\",target=\"database\",message=\"MySql.set\",\
-                    at=\"10s\",for=\"2s\"}";
+        let lost =
+            Fault::on("message-lost", "database").with("message", "MySql.set").timed("10s", "2s");
         let description = "for 2 s, database connections are reset just after a commit";
-        let repro = Reproduction::new(
-            description,
-            Workload::Tables,
-            &[lost.to_string()],
-            Symptom::SomeWait,
-        );
+        let repro = Reproduction::new(description, table_creators(), &[lost], Symptom::SomeWait);
         let finding = match design.source_of(&lifetime) {
             Some(setting) => Finding::about(&BROKEN_SESSIONS, Some(setting)),
             None => Finding::missing(&BROKEN_SESSIONS, design.source_of(&url)),
@@ -394,9 +393,8 @@ pub(crate) fn broken_sessions(design: &Design<'_>) -> Option<Finding> {
                 design.name_of(&lifetime)
             ),
         );
-        finding.with_reproduction(
-            repro.with_fix(vec![format!("config.hive.{LIFETIME}={RECOMMENDED_LIFETIME}")]),
-        )
+        let corrected = Override::config("hive", LIFETIME, RECOMMENDED_LIFETIME);
+        finding.with_reproduction(repro.with_fix(vec![corrected]))
     })
 }
 
@@ -410,8 +408,8 @@ pub(crate) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {
     (effective.text == "false").then(|| {
         let description = "the primary is killed while the replicas lag";
         let killed = [fault("kill", &primary.name, "10s", "never")];
-        let repro = Reproduction::new(description, Workload::Tables, &killed, Symptom::Forgotten);
-        let repro = repro.set("config.mysql.hadr.mysqld.apply-work=200".to_string());
+        let repro = Reproduction::new(description, table_creators(), &killed, Symptom::Forgotten);
+        let repro = repro.set(Override::config("mysql", "hadr.mysqld.apply-work", 200));
         let finding = Finding::about(&RELAY_LOG_LOST, design.source_of(&effective)).explain(
             "If the primary fails while its replicas lag, transactions that they have received \
              but not applied are lost, including acknowledged table creations.",
@@ -420,6 +418,6 @@ pub(crate) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {
                  MariaDB replicas, an operator may have to complete it.)"
             ),
         );
-        finding.with_reproduction(repro.with_fix(vec![format!("config.mysql.{DELAY}=true")]))
+        finding.with_reproduction(repro.with_fix(vec![Override::config("mysql", DELAY, true)]))
     })
 }

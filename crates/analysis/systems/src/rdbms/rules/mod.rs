@@ -2,13 +2,13 @@
 
 pub(crate) mod databases;
 pub(crate) mod promotable;
-pub(crate) mod replication;
+mod replication;
 
-use hadr_check::reproduction::{Workload, fault};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom, fault};
 
 use self::replication::GROUPS;
 use crate::hms::rules::keys::DATABASE_URL;
+use crate::hms::rules::table_creators;
 
 pub(crate) const ONE_DATABASE: Rule = Rule {
     id: "statements/one-database",
@@ -27,7 +27,7 @@ pub(crate) fn one_database(design: &Design<'_>) -> Option<Finding> {
     let lost = [fault("power-loss", "database", "10s", "never")];
     let repro = Reproduction::new(
         "the database host loses power",
-        Workload::Tables,
+        table_creators(),
         &lost,
         Symptom::Outage,
     );

@@ -3,14 +3,16 @@
 //!
 //! Based on Patroni 4 `tags.py` and on multi-host URLs in pgjdbc and Connector/J.
 
-use hadr_check::reproduction::{Workload, fault, quoted};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::process_setting;
+use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom, fault};
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 
 use super::databases::ASYNCHRONOUS;
 use super::replication::{is_galera, promotion, replicated};
 use crate::hms::rules::keys::DATABASE_URL;
+use crate::hms::rules::table_creators;
 
 pub(crate) const NONE_PROMOTABLE: Rule = Rule {
     id: "statements/nobody-to-promote",
@@ -120,25 +122,25 @@ pub(crate) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
 fn patroni_lost(
     design: &Design<'_>,
     primary: &ProcessSpec,
-    mut overrides: Vec<String>,
+    mut overrides: Vec<Override>,
 ) -> Option<Reproduction> {
     if !is_listed(&jdbc_hosts(design)?, primary) || commits_may_block(design, primary) {
         return None;
     }
-    let url = quoted(&format!("jdbc:postgresql://DATABASES/hive?{SEEKS_PRIMARY}"));
-    let url = format!("config.hive.{DATABASE_URL}={url}");
+    let url = format!("jdbc:postgresql://DATABASES/hive?{SEEKS_PRIMARY}");
+    let url = Override::config("hive", DATABASE_URL, url);
     overrides.extend([use_all_databases(), url]);
     let killed = ["patroni@primary-database", "primary-database"];
     let faults = killed.map(|target| fault("kill", target, "10s", "never"));
     let description = "the primary database and its Patroni agent are killed";
     Some(
-        Reproduction::new(description, Workload::Tables, &faults, Symptom::Outage)
+        Reproduction::new(description, table_creators(), &faults, Symptom::Outage)
             .with_fix(overrides),
     )
 }
 
-fn use_all_databases() -> String {
-    format!("config.hive.{JDBC_HOSTS}=\"\"")
+fn use_all_databases() -> Override {
+    Override::config("hive", JDBC_HOSTS, "")
 }
 
 pub(crate) fn none_promotable(design: &Design<'_>) -> Option<Finding> {
@@ -165,8 +167,8 @@ pub(crate) fn none_promotable(design: &Design<'_>) -> Option<Finding> {
     Some(Finding { drill: repro, ..finding })
 }
 
-fn tag_override(member: &ProcessSpec, tag: &str, is_on: bool) -> String {
-    format!("override.{}.{tag}={is_on}", member.name)
+fn tag_override(member: &ProcessSpec, tag: &str, is_on: bool) -> Override {
+    process_setting(&member.name, tag, is_on)
 }
 
 pub(crate) fn missing_from_url(design: &Design<'_>) -> Option<Finding> {
@@ -206,7 +208,7 @@ pub(crate) fn missing_from_url(design: &Design<'_>) -> Option<Finding> {
             let mut faults = Vec::from_iter(is_manual.then(|| promotion(successor, "11s")));
             faults.push(fault("kill", &primary.name, "10s", "never"));
             let description = "the primary database is killed, and a replica is promoted";
-            Reproduction::new(description, Workload::Tables, &faults, Symptom::Outage)
+            Reproduction::new(description, table_creators(), &faults, Symptom::Outage)
                 .with_fix(vec![use_all_databases()])
         })
     };
@@ -221,7 +223,7 @@ pub(crate) fn drop_unpromotable_reproductions(design: &Design<'_>, all: &mut [Fi
         && replicas.iter().all(|replica| blocking_tag(design, replica).is_some());
     if are_blocked || jdbc_hosts(design).is_some_and(|jdbc_hosts| !jdbc_hosts.text.is_empty()) {
         for finding in all.iter_mut().filter(|finding| !is_own(finding)) {
-            finding.drill.take_if(|repro| repro.service == "hms-ddl");
+            finding.drill.take_if(|repro| repro.workload.service() == "hms-ddl");
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Identifies MySQL and MariaDB servers with primary-replica replication.
 
-use hadr_check::Design;
-use hadr_check::reproduction::admin;
+use hadr_check::{Design, Fault};
 use hadr_scenario::model::ProcessSpec;
 
 pub(super) const GROUP_NAME: &str = "group_replication_group_name";
@@ -26,8 +25,8 @@ pub(super) fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Pr
 }
 
 /// The operator command that promotes `replica`.
-pub(super) fn promotion(replica: &ProcessSpec, at: &str) -> String {
-    admin("database-promote", &[&replica.name], at)
+pub(super) fn promotion(replica: &ProcessSpec, at: &str) -> Fault {
+    Fault::new("admin").running("database-promote", &[&replica.name]).with("at", at)
 }
 
 /// Options that list the voting members of a database group.

@@ -1,8 +1,11 @@
 //! Rules for how a ResourceManager pair fails over, and their reproductions.
 
-use hadr_check::reproduction::{Workload, admin, fault, quoted, seconds};
-use hadr_check::{Design, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Clients, Design, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, Workload, fault,
+};
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 pub(super) const NO_RECOVERY: Rule = Rule {
@@ -81,12 +84,7 @@ pub(super) fn find(design: &Design<'_>) -> Vec<Finding> {
 
 fn kill(symptom: Symptom) -> Reproduction {
     let faults = [fault("kill", ACTIVE, "60s", "never")];
-    Reproduction::new(
-        "the active ResourceManager is killed",
-        Workload::Applications,
-        &faults,
-        symptom,
-    )
+    Reproduction::new("the active ResourceManager is killed", submitters(), &faults, symptom)
 }
 
 impl Pair<'_> {
@@ -125,7 +123,7 @@ impl Pair<'_> {
         reproduction: Option<Reproduction>,
     ) -> Finding {
         let lines = Vec::from_iter(fix.iter().map(|(key, value)| format!("{key} = {value}")));
-        let sets = fix.iter().map(|(key, value)| format!("config.yarn.{key}={}", quoted(value)));
+        let sets = fix.iter().map(|(key, value)| Override::config("yarn", key, *value));
         let can_run = self.has("zookeeper") && self.design.groups("resourcemanager").len() == 1;
         let drill = reproduction.filter(|_| can_run).map(|it| it.with_fix(sets.collect()));
         Finding { drill, ..finding.explain(consequence, lines.join("\n")) }
@@ -175,9 +173,9 @@ impl Pair<'_> {
     }
 
     fn unfenced(&self) -> Finding {
-        let faults = [format!(
-            r#"{{kind="network-partition",target="{ACTIVE}",from=["zookeeper"],at="60s",for="1m"}}"#
-        )];
+        let faults = [Fault::on("network-partition", ACTIVE)
+            .with_list("from", &["zookeeper"])
+            .timed("60s", "1m")];
         let description = "the active ResourceManager is partitioned from ZooKeeper";
         // The partition is between hosts, and must leave HDFS reachable.
         let mut daemons = ["namenode", "journalnode", "datanode"]
@@ -192,9 +190,8 @@ impl Pair<'_> {
         let shows = self.is_automatic()
             && self.is("yarn.resourcemanager.ha.curator-leader-elector.enabled", "false")
             && !daemons.any(|daemon| is_affected(daemon.host));
-        let reproduction = shows.then(|| {
-            Reproduction::new(description, Workload::Applications, &faults, Symptom::Lost)
-        });
+        let reproduction =
+            shows.then(|| Reproduction::new(description, submitters(), &faults, Symptom::Lost));
         let consequence = "A ResourceManager that loses ZooKeeper can still accept applications \
                            after the other has read the store. They never run.";
         self.fixed_by(self.at(&UNFENCED, STORE), consequence, &[(STORE, ZK_STORE)], reproduction)
@@ -211,11 +208,13 @@ impl Pair<'_> {
             .parse::<u64>()
             .ok()
             .filter(|limit| buffer < limit.saturating_sub(1_024))?;
-        let faults = [admin("yarn-submit-large-application", &[&(buffer + 1).to_string()], "60s")];
+        let faults = [Fault::new("admin")
+            .running("yarn-submit-large-application", &[&(buffer + 1).to_string()])
+            .with("at", "60s")];
         let reproduction = (8 << 10..60 << 20).contains(&buffer).then(|| {
             Reproduction::new(
                 "a large application is submitted",
-                Workload::Applications,
+                submitters(),
                 &faults,
                 Symptom::SomeWait,
             )
@@ -272,4 +271,9 @@ impl Pair<'_> {
             reproduction,
         ))
     }
+}
+
+/// Clients that submit applications.
+fn submitters() -> Workload {
+    Workload::new(Clients::paced("yarn-submit", 6, "1s"))
 }

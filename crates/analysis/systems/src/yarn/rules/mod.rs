@@ -3,8 +3,8 @@
 //! Based on `HAUtil` and `YarnConfiguration` in Hadoop YARN.
 
 pub(crate) mod connection;
-pub(crate) mod failover;
-pub(crate) mod startup;
+mod failover;
+mod startup;
 
 use hadr_check::{Design, Family, Finding, Origin, Rule, Severity};
 use hadr_scenario::RawSetting;

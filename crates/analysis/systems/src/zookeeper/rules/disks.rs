@@ -2,10 +2,10 @@
 //!
 //! Based on ZooKeeper's `FileTxnLog.commit` and `FileTxnSnapLog`.
 
-use hadr_check::reproduction::{Workload, fault, zookeeper};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
-use hadr_scenario::RawSetting;
+use hadr_check::{Design, Fault, Finding, Reproduction, Rule, Severity, Symptom, fault};
+use hadr_scenario::{Override, RawSetting};
 
+use super::znode_writers;
 use crate::storage::{is_ephemeral, temporary_directory};
 use crate::zookeeper::ensemble::groups;
 
@@ -32,14 +32,15 @@ pub(crate) fn no_sync(design: &Design<'_>) -> Option<Finding> {
     }
     let lost = [fault("power-loss", "zookeeper", "10s", "20s")];
     let description = "all ZooKeeper servers lose power";
-    let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+    let repro = Reproduction::new(description, znode_writers(), &lost, Symptom::Forgotten);
     let finding = Finding::about(&NO_SYNC, design.source_of(&effective)).explain(
         "If a majority of servers lose power at once, the latest acknowledged writes are lost, \
          including locks, failover breadcrumbs and application data.",
         "forceSync = yes\n(Also put dataLogDir on a dedicated disk. Move the existing transaction \
          logs there first.)",
     );
-    Some(finding.with_reproduction(repro.with_fix(vec![zookeeper("forceSync", "yes")])))
+    let corrected = Override::config("zookeeper", "forceSync", "yes");
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }
 
 pub(crate) fn trust_empty(design: &Design<'_>) -> Option<Finding> {
@@ -68,13 +69,11 @@ fn snapshots_lost(design: &Design<'_>) -> Option<Reproduction> {
         return None;
     }
     let name = &server.name;
-    let snapshots = format!(
-        "{{kind=\"disk-wipe\",target=\"{name}\",files=\"snapshot\",at=\"60s\",for=\"10s\"}}"
-    );
+    let snapshots = Fault::on("disk-wipe", name).with("files", "snapshot").timed("60s", "10s");
     let faults = [fault("disk-wipe", name, "10s", "10s"), snapshots];
     let description = format!("{name} gets a new disk, catches up, and later loses its snapshots");
-    let repro = Reproduction::new(&description, Workload::Ensemble, &faults, Symptom::Diverged);
-    Some(repro.with_fix(vec![zookeeper(TRUST, "false")]))
+    let repro = Reproduction::new(&description, znode_writers(), &faults, Symptom::Diverged);
+    Some(repro.with_fix(vec![Override::config("zookeeper", TRUST, "false")]))
 }
 
 /// `written` finds the setting of a key whose directories are all temporary.
@@ -90,7 +89,7 @@ pub(crate) fn temporary_data_dir<'a>(
 
     let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
     let description = "all ZooKeeper servers reboot with empty data directories";
-    let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+    let repro = Reproduction::new(description, znode_writers(), &lost, Symptom::Forgotten);
     let finding = temporary_directory(setting, "A ZooKeeper server", "/var/lib/zookeeper");
     Some(finding.with_reproduction(repro))
 }

@@ -4,15 +4,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_check::overrides::{add_processes, run_setting};
 use hadr_check::quorum::Quorum;
-use hadr_check::reproduction::{Workload, add_processes, fault, zookeeper};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::{
+    Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault,
+};
 use hadr_import::host_and_port;
+use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
+use super::znode_writers;
 use crate::hdfs::analysis::fencing;
 use crate::hdfs::nameservices::{Nameservice, Nameservices};
 use crate::hdfs::rules::journals::{JOURNALS_EVEN, JOURNALS_FEW, journals};
+use crate::hdfs::rules::scenarios::on_actives;
+use crate::hdfs::workloads::writers;
 use crate::quorum_size::{LISTED_TWICE, TOO_MANY, is_badly_sized, repeated_addresses, too_many};
 use crate::zookeeper::ensemble::{
     ORACLE_PATH, ORACLE_SAYS_YES, groups, have_oracle, is_in_separate_ensemble, lacks_server_list,
@@ -101,15 +107,14 @@ fn oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> Finding {
     if one.host == other.host || one.group.is_some() {
         return finding;
     }
-    let ends = format!("target=\"{}\",from=[\"{}\"]", one.name, other.name);
-    let cut = [format!("{{kind=\"cut\",{ends},at=\"10s\",until=\"never\"}}")];
+    let cut = [Fault::on("cut", &one.name).with_list("from", &[&other.name]).timed("10s", "never")];
     let description = "both oracle files contain 1, and the two servers are partitioned";
-    let repro = Reproduction::new(description, Workload::Ensemble, &cut, Symptom::TwoLeaders);
+    let repro = Reproduction::new(description, znode_writers(), &cut, Symptom::TwoLeaders);
     let repro = design
-        .with_overrides(&zookeeper(ORACLE_SAYS_YES, "true"))
+        .with_overrides(&Override::config("zookeeper", ORACLE_SAYS_YES, "true"))
         .into_iter()
         .fold(repro, Reproduction::set);
-    let without = |third| [third, vec![zookeeper(ORACLE_PATH, "")]].concat();
+    let without = |third| [third, vec![Override::config("zookeeper", ORACLE_PATH, "")]].concat();
     finding.with_reproduction(Reproduction {
         advice: add_processes(design, ZOOKEEPER, 1).map(without),
         ..repro
@@ -141,7 +146,7 @@ fn servers(
     let setting = observer.or_else(|| design.quorum_setting(service));
     let rule = if count < 3 { &SERVERS_FEW } else { &SERVERS_EVEN };
     let lost = count - count / 2;
-    let mut faults: Vec<String> = Vec::new();
+    let mut faults: Vec<Fault> = Vec::new();
     for server in servers.iter().take(lost) {
         faults.push(fault("kill", &server.name, "10s", "never"));
     }
@@ -150,11 +155,11 @@ fn servers(
         _ => format!("{lost} ZooKeeper servers are killed"),
     };
     let repro = if zookeeper_only {
-        Reproduction::new(&subject, Workload::Ensemble, &faults, Symptom::Outage)
+        Reproduction::new(&subject, znode_writers(), &faults, Symptom::Outage)
     } else {
-        faults.push(fault("kill", "active-namenode", "60s", "never"));
+        faults.push(on_actives("kill").timed("60s", "never"));
         let description = format!("{subject}, and the active NameNode is killed 50 s later");
-        let load = Workload::Writers(service.and_then(|service| service.name));
+        let load = writers(service.and_then(|service| service.name));
         Reproduction::new(&description, load, &faults, Symptom::Outage)
     };
     // One name may resolve to a whole ensemble. Only `zoo.cfg` shows that.
@@ -232,23 +237,17 @@ fn two_actives(design: &Design<'_>) -> Option<Reproduction> {
     if first.name != "zk1" || !writes || !fencing::is_valid(design, service) {
         return None;
     }
-    let cut = |controller: &ProcessSpec, from: &str| {
-        let (name, when) = (&controller.name, "at=\"0s\",until=\"never\"");
-        format!("{{kind=\"cut\",target=\"{name}\",from=[{from}],{when}}}")
+    let cut = |controller: &ProcessSpec, from: &[&str]| {
+        Fault::on("cut", &controller.name).with_list("from", from).timed("0s", "never")
     };
-    let faults = [cut(near, "\"zk3\""), cut(far, "\"zk1\",\"zk2\"")];
+    let faults = [cut(near, &["zk3"]), cut(far, &["zk1", "zk2"])];
     let description =
         "two failover controllers each run -formatZK and connect to different servers";
-    let repro = Reproduction::new(
-        description,
-        Workload::Writers(service.name),
-        &faults,
-        Symptom::TwoActives,
-    );
-    let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDALONE, "true")];
+    let repro = Reproduction::new(description, writers(service.name), &faults, Symptom::TwoActives);
+    let sets = [run_setting("warm_up", "0s"), Override::config("zookeeper", STANDALONE, "true")];
     let repro =
         add_processes(design, ZOOKEEPER, 2)?.into_iter().chain(sets).fold(repro, Reproduction::set);
-    Some(repro.with_fix(vec![zookeeper(STANDALONE, "false")]))
+    Some(repro.with_fix(vec![Override::config("zookeeper", STANDALONE, "false")]))
 }
 
 /// Groups and weights that make one server indispensable.
@@ -280,13 +279,10 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
         return Some(finding);
     }
     let killed = [fault("kill", &name, "10s", "never")];
-    let repro = Reproduction::new(
-        &format!("{name} is killed"),
-        Workload::Ensemble,
-        &killed,
-        Symptom::Outage,
-    );
-    let overrides =
-        numbered(design, "group").map(|(_, setting)| zookeeper(&setting.key, "")).collect();
+    let repro =
+        Reproduction::new(&format!("{name} is killed"), znode_writers(), &killed, Symptom::Outage);
+    let overrides = numbered(design, "group")
+        .map(|(_, setting)| Override::config("zookeeper", &setting.key, ""))
+        .collect();
     Some(finding.with_reproduction(repro.with_fix(overrides)))
 }

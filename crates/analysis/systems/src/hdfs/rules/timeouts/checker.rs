@@ -1,11 +1,11 @@
 //! The state shared by the timeout rules of one nameservice.
 
-use hadr_check::reproduction::Workload;
-use hadr_check::{Design, Reproduction, Symptom};
+use hadr_check::{Design, Fault, Reproduction, Symptom};
 use hadr_core::engine::time::SimDuration;
 
 use crate::hdfs::analysis::timeouts::secs;
 use crate::hdfs::nameservices::Nameservice;
+use crate::hdfs::workloads::writers;
 
 /// The default in Hadoop 3.
 pub(super) const SESSION_DEFAULT: SimDuration = secs(10);
@@ -16,7 +16,7 @@ pub(super) struct TimeoutChecker<'a> {
 }
 
 impl TimeoutChecker<'_> {
-    pub(super) fn repro(&self, description: &str, fault: String, symptom: Symptom) -> Reproduction {
-        Reproduction::new(description, Workload::Writers(self.service.name), &[fault], symptom)
+    pub(super) fn repro(&self, description: &str, fault: Fault, symptom: Symptom) -> Reproduction {
+        Reproduction::new(description, writers(self.service.name), &[fault], symptom)
     }
 }

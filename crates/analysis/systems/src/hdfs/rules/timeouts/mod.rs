@@ -3,21 +3,26 @@
 //! Based on Hadoop's `HealthMonitor`, `QuorumCall` and `ipc.Client`, and ZooKeeper's
 //! `ZooKeeperServer.processConnectRequest`.
 
-pub(crate) mod checker;
-pub(crate) mod waits;
+mod checker;
+mod waits;
 
-use hadr_check::reproduction::{Workload, fault, hadoop, seconds, zookeeper};
-use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::reproduction::seconds;
+use hadr_check::{
+    Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, fault,
+};
 use hadr_core::engine::time::SimDuration;
-use hadr_scenario::RawSetting;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
+use hadr_scenario::{Override, RawSetting};
 
 use self::checker::{SESSION_DEFAULT, TimeoutChecker};
-use super::scenarios::checkpoint;
+use super::fixes::hadoop;
+use super::scenarios::{checkpoint, on_actives};
 use crate::hdfs::analysis::custom_journal;
 use crate::hdfs::analysis::failover::can_fail_over;
 use crate::hdfs::analysis::timeouts::{HEALTH, SESSION, secs, session_range};
 use crate::hdfs::nameservices::Nameservices;
+use crate::hdfs::workloads::writers;
 
 const INTERVAL: &str = "ha.health-monitor.check-interval.ms";
 const WRITE: &str = "dfs.qjournal.write-txns.timeout.ms";
@@ -207,7 +212,7 @@ impl TimeoutChecker<'_> {
         let description = format!("the active NameNode's host freezes for {} s", seconds(duration));
         self.repro(
             &description,
-            fault("freeze", "active-namenode", "10s", &format!("{duration}s")),
+            on_actives("freeze").timed("10s", &format!("{duration}s")),
             symptom,
         )
     }
@@ -297,7 +302,7 @@ impl TimeoutChecker<'_> {
             fix.push_str(&format!(
                 "\nmaxSessionTimeout = {millis}\n(Set maxSessionTimeout in zoo.cfg.)"
             ));
-            fix_overrides.push(zookeeper("maxSessionTimeout", &millis));
+            fix_overrides.push(Override::config("zookeeper", "maxSessionTimeout", &millis));
         }
         let finding = Finding::about(&SESSION_SHORT, setting).explain(
             format!(
@@ -366,7 +371,7 @@ impl TimeoutChecker<'_> {
         let duration =
             effective.span.filter(|duration| *duration < HEALTH_MIN && !effective.stock)?;
         let (rule, consequence, repro) = if duration.is_zero() {
-            let fault = fault("stop", "active-namenode", "10s", "never");
+            let fault = on_actives("stop").timed("10s", "never");
             let message = "If the active NameNode hangs, failover never starts.".to_string();
             (
                 &HEALTH_DISABLED,
@@ -376,7 +381,7 @@ impl TimeoutChecker<'_> {
         } else {
             let pause = duration.saturating_add(secs(3));
             let description = format!("the active NameNode has a GC pause of {} s", seconds(pause));
-            let fault = fault("pause", "active-namenode", "10s", &format!("{pause}s"));
+            let fault = on_actives("pause").timed("10s", &format!("{pause}s"));
             let message = format!(
                 "If the active NameNode is unresponsive for more than {} s, it is fenced and the \
                  standby takes over. The same load can then stall the new active NameNode.",
@@ -402,10 +407,10 @@ impl TimeoutChecker<'_> {
         );
         let description = "the active NameNode is killed soon after its first health check";
         let symptom = Symptom::Trouble(duration.scaled(1, 2).min(secs(120)));
-        let repro =
-            self.repro(description, fault("kill", "active-namenode", "2s", "never"), symptom);
-        let repro =
-            repro.set("run.warm_up=10s".into()).with_fix(vec![hadoop(&effective.name, "1000")]);
+        let repro = self.repro(description, on_actives("kill").timed("2s", "never"), symptom);
+        let repro = repro
+            .set(run_setting("warm_up", "10s"))
+            .with_fix(vec![hadoop(&effective.name, "1000")]);
         Some(Finding {
             drill: can_fail_over(self.design, self.service).then_some(repro),
             ..finding
@@ -424,19 +429,15 @@ impl TimeoutChecker<'_> {
             format!("{key} = 20000\n(Alternatively, remove this setting.)"),
         );
         let by = duration.saturating_add(secs(2));
-        let late = format!(
-            "{{kind=\"message-late\",target=\"journalnode\",message=\"QJournalProtocol.{call}\",\
-             by=\"{by}s\",at=\"10s\",for=\"120s\"}}"
-        );
-        let faults = [late, fault("kill", "active-namenode", "10s", "never")];
+        let late = Fault::on("message-late", "journalnode")
+            .with("message", format!("QJournalProtocol.{call}"))
+            .with("by", format!("{by}s"))
+            .timed("10s", "120s");
+        let faults = [late, on_actives("kill").timed("10s", "never")];
         let description =
             format!("the active NameNode is killed, and {call} takes {} s", seconds(by));
-        let repro = Reproduction::new(
-            &description,
-            Workload::Writers(self.service.name),
-            &faults,
-            Symptom::Exit,
-        );
+        let repro =
+            Reproduction::new(&description, writers(self.service.name), &faults, Symptom::Exit);
         let repro = repro.with_fix(vec![hadoop(&effective.name, "20000")]);
         Some(Finding {
             drill: can_fail_over(self.design, self.service).then_some(repro),
@@ -494,19 +495,15 @@ impl TimeoutChecker<'_> {
         } else {
             let pause = longest.saturating_add(limit).scaled(1, 2);
             let faults = [
-                fault("kill", "active-namenode", "10s", "never"),
+                on_actives("kill").timed("10s", "never"),
                 fault("stop", "jn-majority", "10s", &format!("{pause}s")),
             ];
             let pause = seconds(pause);
             let description = format!(
                 "the active NameNode is killed, and a majority of JournalNodes pause for {pause} s"
             );
-            let repro = Reproduction::new(
-                &description,
-                Workload::Writers(self.service.name),
-                &faults,
-                Symptom::Exit,
-            );
+            let repro =
+                Reproduction::new(&description, writers(self.service.name), &faults, Symptom::Exit);
             (&*takeover.name, longest, "a NameNode that is taking over", repro)
         };
         let finding = Finding::about(&ORDER, self.design.source_of(&rpc)).explain(
@@ -542,7 +539,7 @@ impl TimeoutChecker<'_> {
             ),
             format!("{RETRY} = 1000"),
         );
-        let fault = fault("kill", "active-namenode", "10s", "never");
+        let fault = on_actives("kill").timed("10s", "never");
         let repro = self.repro("the active NameNode is killed", fault, Symptom::Silence(duration));
         Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "1000")])))
     }
@@ -572,23 +569,18 @@ impl TimeoutChecker<'_> {
             self.bootstrap()
         };
         // At about 150 bytes per inode, the transfer takes 150 s.
-        let repro = repro.set(format!("sizes.namespace-inodes={rate}"));
+        let repro = repro.set(Override::new(&["sizes", "namespace-inodes"], integer(rate)));
         Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "52428800")])))
     }
 
     fn bootstrap(&self) -> Reproduction {
         let faults = [
-            r#"{kind="disk-wipe",target="standby-namenode",pick="all",at="10s",for="1s"}"#.into(),
-            fault("kill", "active-namenode", "130s", "never"),
+            Fault::on("disk-wipe", "standby-namenode").with("pick", "all").timed("10s", "1s"),
+            on_actives("kill").timed("130s", "never"),
         ];
         let description = "each standby loses its disk and needs over two minutes to copy the \
                       fsimage at this bandwidth; the active NameNode is killed after two minutes";
-        Reproduction::new(
-            description,
-            Workload::Writers(self.service.name),
-            &faults,
-            Symptom::Outage,
-        )
+        Reproduction::new(description, writers(self.service.name), &faults, Symptom::Outage)
     }
 }
 
@@ -610,12 +602,11 @@ fn unlimited(design: &Design<'_>) -> Option<Finding> {
     let Some(service) = services.iter().find(|nameservice| nameservice.automatic) else {
         return Some(finding);
     };
-    let lost = fault("power-loss", "active-namenode", "10s", "never");
+    let lost = on_actives("power-loss").timed("10s", "never");
     let description = "the failover controllers request the maximum session timeout, and the \
                   active NameNode's host loses power";
     let repro = TimeoutChecker { design, service }.repro(description, lost, Symptom::NoFailover);
     let repro = repro.set(hadoop(SESSION, &max.as_millis().to_string()));
-    Some(finding.with_reproduction(
-        repro.with_fix(vec!["config.zookeeper.maxSessionTimeout=60000".to_string()]),
-    ))
+    let corrected = Override::config("zookeeper", "maxSessionTimeout", 60000);
+    Some(finding.with_reproduction(repro.with_fix(vec![corrected])))
 }

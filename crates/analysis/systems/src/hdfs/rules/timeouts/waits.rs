@@ -4,9 +4,11 @@
 //! Based on Hadoop's `FailoverController.tryGracefulFence` and `HealthMonitor`, and ZooKeeper's
 //! `Learner.syncWithLeader`.
 
-use hadr_check::reproduction::{Workload, fault, hadoop, seconds, zookeeper};
-use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom};
+use hadr_check::overrides::{integer, run_setting};
+use hadr_check::reproduction::seconds;
+use hadr_check::{Design, Finding, Reproduction, Rule, Severity, Symptom, fault};
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Override;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 
 use super::checker::{SESSION_DEFAULT, TimeoutChecker};
@@ -16,7 +18,10 @@ use crate::hdfs::analysis::timeouts::{
     CONNECTS, GRACEFUL, HEALTH, SESSION, secs, sync_limit, zero_ping_interval,
 };
 use crate::hdfs::nameservices::Nameservices;
+use crate::hdfs::rules::fixes::hadoop;
+use crate::hdfs::rules::scenarios::on_actives;
 use crate::hdfs::rules::symptoms::FENCING;
+use crate::zookeeper::rules::znode_writers;
 
 pub(super) const HEALTH_LONG: Rule = Rule {
     id: "timeouts/health-check-long",
@@ -87,7 +92,7 @@ impl TimeoutChecker<'_> {
             self.hang_finding(rule, (&effective, "45000"), consequence, Symptom::NoFailover);
         if rule == &HEALTH_SLOW {
             // The run ends before this timeout, so a failover with the fix must fit into it.
-            let horizon = format!("run.horizon={}ms", duration.as_millis());
+            let horizon = run_setting("horizon", &format!("{}ms", duration.as_millis()));
             finding.drill =
                 finding.drill.filter(|_| secs(150) <= duration).map(|repro| repro.set(horizon));
         }
@@ -149,7 +154,7 @@ impl TimeoutChecker<'_> {
              unreachable, fencing delays failover by two minutes or more.",
                 format!("{} = {recommended}", self.design.name_of(&effective)),
             );
-        let lost = fault("power-loss", "active-namenode", "10s", "never");
+        let lost = on_actives("power-loss").timed("10s", "never");
         let repro = self
             .repro("the active NameNode's host loses power", lost, FENCING.lasts(CONNECT_MAX))
             .set(hadoop(CONNECTS, "0")) // Measure a single attempt.
@@ -168,11 +173,11 @@ impl TimeoutChecker<'_> {
         let finding = Finding::about(rule, self.design.source_of(effective));
         let finding = finding
             .explain(consequence, format!("{} = {recommended}", self.design.name_of(effective)));
-        let hangs = fault("stop", "active-namenode", "10s", "never");
+        let hangs = on_actives("stop").timed("10s", "never");
         let mut repro = self.repro("the active NameNode hangs", hangs, symptom);
         if ![&HEALTH_LONG, &HEALTH_SLOW].contains(&rule) {
             // The health check must time out first.
-            repro = repro.set("run.horizon=10m".to_string());
+            repro = repro.set(run_setting("horizon", "10m"));
         }
         if rule == &GRACEFUL_LONG {
             // The command counts towards the fencing time.
@@ -200,8 +205,8 @@ pub(super) fn sync_long(design: &Design<'_>) -> Option<Finding> {
     );
     let hangs = [fault("stop", "zk-leader", "10s", "never")];
     let symptom = Symptom::Trouble(duration.scaled(9, 10).min(secs(240)));
+    let repro = Reproduction::new("the ZooKeeper leader hangs", znode_writers(), &hangs, symptom);
     let repro =
-        Reproduction::new("the ZooKeeper leader hangs", Workload::Ensemble, &hangs, symptom);
-    let repro = repro.with_fix(vec![zookeeper("syncLimit", &recommended.to_string())]);
+        repro.with_fix(vec![Override::config("zookeeper", "syncLimit", integer(recommended))]);
     Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(repro), ..finding })
 }
