@@ -9,10 +9,10 @@ use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec, Scenario};
 use crate::simplifications::plan::Plan;
 use crate::simplifications::scripts::ScriptAssumption;
 
-pub(super) const FENCING: &str = "the fencing script is assumed to succeed and to stop nothing; if it can \
-                       fail, hang, kill or power off, set hadr.fencing.shell.outcomes";
-pub(super) const UNUSED_OUTCOME: &str = "a line of hadr.fencing.shell.outcomes applies to no script in \
-                              dfs.ha.fencing.methods; name its program, or its whole command";
+pub(super) const FENCING: &str = "the fencing script is assumed to succeed and to stop nothing; \
+    if it can fail, hang, kill or power off, set hadr.fencing.shell.outcomes";
+pub(super) const UNUSED_OUTCOME: &str = "a line of hadr.fencing.shell.outcomes applies to no \
+    script in dfs.ha.fencing.methods; name its program, or its whole command";
 pub(super) const ASSUMPTIONS: &[ScriptAssumption] =
     &[(has_assumed_script, FENCING), (has_unused_outcome, UNUSED_OUTCOME)];
 

@@ -27,7 +27,8 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
                 json!(outcome.meets(targets).filter(|_| targets.cover(outcome.class)));
             Some(value)
         });
-        json!({ "name": failure.name, "fault": failure.fault.to_string(), "before": before, "after": after })
+        let fault = failure.fault.to_string();
+        json!({ "name": failure.name, "fault": fault, "before": before, "after": after })
     });
     let points = impacts.iter().filter(|impact| impact.is_single_point());
     let import = assessment.inspection.source.import.as_ref();
