@@ -1,11 +1,13 @@
 //! Writes the suggested changes in the syntax of each configuration file.
 
 use hadr_import::PathImport;
+use hadr_systems::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
 use hadr_text::paragraph;
 use quick_xml::escape::escape;
+use toml_edit::{Key, Value};
 
 use super::changes::{Change, Edit};
-use super::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
+
 use super::containers::instructions;
 use super::rollout::Rollout;
 
@@ -53,8 +55,10 @@ fn header(
     trades: &[String],
 ) -> Vec<String> {
     let ConfigFile { name, .. } = file;
-    let mut lines = vec![match (file, managed) {
-        (SCENARIO, _) => "List this file after your scenario in the `include` of a new one.".into(),
+    let mut lines = vec![match (file.syntax, managed) {
+        (Syntax::Scenario, _) => {
+            "List this file after your scenario in the `include` of a new one.".into()
+        }
         (_, Some(place)) => format!(
             "Do not edit {name}, which is generated. Paste into {place}. If a key has a parameter \
              of its own there, set that instead."
@@ -94,9 +98,8 @@ fn comment(file: ConfigFile, text: &str) -> String {
 fn setting(file: ConfigFile, Edit { key, to, sets, .. }: &Edit) -> String {
     match file.syntax {
         Syntax::Scenario => String::from_iter(sets.iter().filter_map(|set| {
-            let (path, value) = set.split_once('=')?;
-            let parts = Vec::from_iter(path.splitn(3, '.'));
-            Some(format!("{}.{:?} = {value}\n", parts.get(..2)?.join("."), parts.get(2)?))
+            let [table, name, key] = &set.path()[..] else { return None };
+            Some(format!("{table}.{}.{} = {}\n", Key::new(name), Key::new(key), Value::from(to)))
         })),
         Syntax::Properties => format!("{key}={to}\n"),
         Syntax::Krb5 => format!("  {key} = {to}\n"),

@@ -1,11 +1,13 @@
 //! Assesses one cluster: its dependencies, risks, recovery figures, improvements and DR options.
 
 pub(crate) mod advice;
+mod assumptions;
 pub(crate) mod causes;
 pub mod changes;
+mod client_placement;
 mod cluster;
 pub mod cluster_settings;
-pub mod config_files;
+
 pub(crate) mod containers;
 pub mod degradation;
 pub mod dr;
@@ -16,9 +18,11 @@ pub(crate) mod fragments;
 pub mod inspection;
 pub mod outcome;
 pub(crate) mod pauses;
+mod probes;
 mod revision;
 mod risks;
 pub(crate) mod rollout;
+mod sampling;
 mod simulator;
 mod trades;
 
@@ -28,11 +32,13 @@ use std::ops::Range;
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
-use hadr_check::{CheckReport, Severity, sole_servers};
+use hadr_check::{CheckReport, Severity};
 use hadr_scenario::{Diagnostic, Scenario};
+// TEMP: src/folders.rs uses `hadr_systems::config_files`.
+pub use hadr_systems::config_files;
 use hadr_systems::graph::{DependencyGraph, Impact};
 use hadr_systems::notes::{Note, NoteKind, Notes};
-use hadr_systems::{dependencies, graph};
+use hadr_systems::{dependencies, graph, sole_servers};
 
 use self::advice::Advice;
 use self::cluster::Cluster;
@@ -133,7 +139,7 @@ pub fn assess<'a>(
         notes.extend(assessment.outcomes.iter().flat_map(|outcome| outcome.notes.clone()));
         notes.extend(assumed_fixes.clone());
         notes.extend(assessment.dr.iter().flat_map(|study| study.notes.clone()));
-        notes.extend(cluster.assumptions(&scenario));
+        notes.extend(assumptions::of(&cluster, &scenario));
         notes.extend(assessment.is_interim.then(|| assessment.remaining_work(&seeds, wants_dr)));
         // These qualify the model rather than the user's cluster.
         let is_about_model =
