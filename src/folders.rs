@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use hadr_assess::config_files;
 use hadr_import::{ENTRIES_MAX, FolderReader};
+use hadr_systems::config_files;
 
 use crate::files::authorship::{Content, Kind};
 use crate::files::{Disk, guard};

@@ -19,24 +19,20 @@ use crate::stored::snapshot::Snapshot;
 /// The size limit for a file of prices or hazards.
 pub(crate) const ASSUMPTIONS_BYTES_MAX: usize = 65_536;
 
-/// Reads like [`Disk`].
-struct Input {
-    /// Whether built-in designs have the meaning that a finding may have been made with.
-    is_for_finding: bool,
-}
+/// Reads like [`Disk`], but built-in designs have the meaning that a finding may have been made with.
+struct ForFinding;
 
-impl FileReader for Input {
+impl FileReader for ForFinding {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
-        if self.is_for_finding { Disk.read(&path_for_finding(path)) } else { Disk.read(path) }
+        Disk.read(&path_for_finding(path))
     }
 
     fn is_resolved(&self, path: &str) -> bool {
         Disk.is_resolved(path)
     }
 
-    // TEMP: `Disk` implements this method, and `read_loaded` uses `Disk` for its first attempt.
     fn is_stored(&self, path: &str) -> bool {
-        Snapshot::applied().lacks_copies || Disk.is_resolved(path)
+        Disk.is_stored(path)
     }
 }
 
@@ -46,14 +42,13 @@ pub(crate) fn read_loaded(
     sets: &[Override],
     vocabulary: &Vocabulary,
 ) -> Result<Loaded, Error> {
-    let load = |reader: &Input| Request { path, sets, reader, vocabulary }.load();
+    let load = |reader: &dyn FileReader| Request { path, sets, reader, vocabulary }.load();
     let is_finding = |reading: &Reading| match &reading.loaded.document {
         Document::Scenario(scenario) => scenario.finding.is_some(),
         Document::Disaster(_) => false,
     };
-    let reading = load(&Input { is_for_finding: false }).or_else(|error| {
-        load(&Input { is_for_finding: true }).ok().filter(is_finding).ok_or(error)
-    });
+    let reading =
+        load(&Disk).or_else(|error| load(&ForFinding).ok().filter(is_finding).ok_or(error));
     Ok(reading?.loaded)
 }
 

@@ -34,7 +34,7 @@ impl Mode {
 
     /// The mode in which a loaded scenario runs, which is never `Auto`.
     pub(crate) fn of(scenario: &Scenario) -> Mode {
-        if scenario.is_sparse() { Mode::Sparse } else { Mode::Exact }
+        if scenario.is_sparse { Mode::Sparse } else { Mode::Exact }
     }
 
     /// The value of the flag.

@@ -7,10 +7,10 @@ use hadr_core::model::Registry;
 use hadr_report::command_line::CommandLine;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Lineage, Session, Watch, Watched, check_commands};
-use hadr_scenario::{Document, Scenario, Vocabulary};
+use hadr_scenario::{Document, Override, Scenario, Vocabulary};
 
 use crate::error::{Error, catch_panic};
-use crate::load::{read_design_or_disaster, read_scenario};
+use crate::load::{read_design_or_disaster, read_scenario_with};
 use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
@@ -23,6 +23,8 @@ pub(crate) struct RunSpec {
     pub(crate) under: Option<String>,
     /// Overrides in `PATH=VALUE` form.
     pub(crate) sets: Vec<String>,
+    /// The overrides that hadr itself adds to a run of a scenario with its own faults.
+    pub(crate) added: Vec<Override>,
     pub(crate) injected_bugs: Vec<String>,
     pub(crate) seed: Option<u64>,
     pub(crate) mode: Mode,
@@ -55,7 +57,8 @@ impl RunSpec {
 
     fn read_files(&self, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Error> {
         let Some(under) = &self.under else {
-            let mut scenario = read_scenario(&self.scenario, &self.sets, vocabulary)?;
+            let sets = [Override::all_written(&self.sets), self.added.clone()].concat();
+            let mut scenario = read_scenario_with(&self.scenario, &sets, vocabulary)?;
             self.mode.apply(Arc::make_mut(&mut scenario));
             return Ok(scenario);
         };
@@ -86,6 +89,7 @@ impl RunSpec {
             .option("--seed", seed)
             .options("--lineage", &self.lineage)
             .options("--set", &self.sets)
+            .options("--set", &self.added)
             .options("--inject-bug", &self.injected_bugs)
             .quoted()
     }

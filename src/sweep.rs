@@ -76,17 +76,8 @@ impl SweepSpec<'_> {
         (designs.first().copied(), disasters.first().copied())
     }
 
-    // TEMP: callers use `scenario_with`, and `screening::overrides` in place of `Step::sets`.
-    pub(crate) fn scenario(
-        &self,
-        sets: &[String],
-        vocabulary: &Vocabulary,
-    ) -> Result<Scenario, Error> {
-        self.scenario_with(&Override::all_written(sets), vocabulary)
-    }
-
     /// Loads the design with these further overrides and applies the disaster.
-    pub(crate) fn scenario_with(
+    pub(crate) fn scenario(
         &self,
         sets: &[Override],
         vocabulary: &Vocabulary,
@@ -159,7 +150,7 @@ impl SweepSpec<'_> {
             let chosen = self.axes.iter().zip(point);
             let sets: Vec<String> =
                 chosen.map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
-            let scenario = self.scenario_with(&Override::all_written(&sets), vocabulary)?;
+            let scenario = self.scenario(&Override::all_written(&sets), vocabulary)?;
             let design = design.expect("a design was read");
             commands.push(run_command(&scenario, design, disaster, &[self.sets, &sets].concat()));
             scenarios.push(scenario);

@@ -163,14 +163,7 @@ pub(crate) const FAMILIES: &[Family] = &[
 
 /// Returns the content of a built-in file. The path may contain `..`, as includes do.
 pub(crate) fn read(path: &str) -> Option<&'static str> {
-    let mut parts: Vec<&str> = Vec::new();
-    for part in path.split('/') {
-        match part {
-            ".." => drop(parts.pop()),
-            _ => parts.push(part),
-        }
-    }
-    SCENARIOS.get_file(parts.join("/").strip_prefix(PREFIX)?)?.contents_utf8()
+    SCENARIOS.get_file(path_clean::clean(path).strip_prefix(PREFIX).ok()?)?.contents_utf8()
 }
 
 /// Lists the members of all families, then the other scenarios in path order.

@@ -8,7 +8,7 @@ use hadr_assess::inspection::{Inspection, Source};
 use hadr_campaign::pool::Pool;
 use hadr_check::{CheckReport, Finding, Reproduction, Severity};
 use hadr_core::model::Registry;
-use hadr_import::{ARCHIVE_SEPARATOR, fingerprint};
+use hadr_import::ARCHIVE_SEPARATOR;
 use hadr_report::check::{coverage, import_summary, json as check_json, text as check_text};
 use hadr_report::ci::{self, TestResult};
 use hadr_report::command_line::CommandLine;
@@ -146,7 +146,7 @@ fn import_failure(error: &Diagnostic, input: &ClusterInput, format: CheckFormat)
         file: file.to_string(),
         line: if file == error.file { error.line.max(1) } else { 1 },
         property: Some("import/refused".to_string()),
-        fingerprint: fingerprint(&error.claim),
+        fingerprint: error.claim.clone(),
         claim,
         reproduce: input.command("check").quoted(),
     }];

@@ -331,7 +331,7 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let results = args.ci.report_on_error(results, first_file, args.reproduce())?;
 
     let assessment = &results.assessment;
-    let screened = screening::screen_designs(args, (&grid, &assessment.statistics), &registry)?;
+    let screened = screening::screen_designs(args, (&grid, assessment), &registry)?;
     let inputs = PageInputs { screened, ..driver.page_inputs(&results)? };
     let verdict = compare_gate::headline(args, assessment, &grid.designs);
     report(args, &results, &inputs, &verdict, &registry)?;

@@ -255,7 +255,7 @@ fn replay_finding(
         None => outcome(finding, &record, scenario),
         Some(rest) => {
             let faults = serialize::as_override(&rest.faults, &Vocabulary::of(registry));
-            let which = RunSpec { sets: vec![faults], ..which.clone() };
+            let which = RunSpec { added: vec![faults], ..which.clone() };
             (reduced, rerun) = (rest, which.simulate(registry.clone(), Watch::default())?);
             let (unexpected, outcome) = outcome(finding, &rerun.record, &reduced);
             (unexpected, format!("{outcome} after removing the faults that were never triggered"))

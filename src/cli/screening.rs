@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::screen::{LEVELS, Step, rankings, trajectory};
-use hadr_campaign::summary::Summary;
 use hadr_campaign::sweep::{Axis, between};
 use hadr_core::model::Registry;
 use hadr_report::compare::page::Screened;
@@ -19,17 +19,6 @@ use super::common::print_stderr;
 use super::compare::CompareArgs;
 use crate::compare::grid::{Grid, LoadedDesign};
 use crate::load::{design_overrides, read_loaded, read_scenario_with};
-
-// TEMP: callers use `numeric_axes`, which then takes this name.
-pub(super) fn parameters(
-    design: (&str, &[String]),
-    with_sets: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
-    context: (&Registry, &Vocabulary),
-) -> Result<Vec<Axis>, Failure> {
-    let with_overrides =
-        |sets: &[Override]| with_sets(&Vec::from_iter(sets.iter().map(Override::to_string)));
-    numeric_axes(design, &with_overrides, context)
-}
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
 /// invalid, such as more replicas than servers, are excluded. `with_overrides` loads the design
@@ -104,17 +93,18 @@ fn at_levels(path: String, values: &[&String]) -> Option<Axis> {
 /// first applicable one.
 pub(super) fn screen_designs(
     args: &CompareArgs,
-    (grid, summary): (&Grid, &Summary),
+    (grid, assessment): (&Grid, &Assessment),
     registry: &Registry,
 ) -> Result<Vec<Screened>, Failure> {
     let mut screened = Vec::new();
     let is_enabled = args.screen.is_some() && args.parts.other_release.is_none();
     for design in grid.designs.iter().filter(|_| is_enabled) {
         let name = &design.scenario.name;
-        let years = summary.years.iter().filter(|year| year.architecture == *name);
-        let dominant = years.max_by_key(|year| year.away).map(|year| &year.mostly);
+        let assessed = assessment.designs.iter().filter(|one| one.architecture == *name);
+        let years = assessed.flat_map(|design| &design.years.full_recovery);
+        let dominant = years.max_by_key(|year| year.downtime).map(|year| &year.main_cause);
         let dominant = dominant.filter(|dominant| !dominant.is_empty());
-        let own = summary.cells.iter().filter(|cell| cell.architecture == *name);
+        let own = assessment.statistics.cells.iter().filter(|cell| cell.architecture == *name);
         let mut run = own.filter(|cell| cell.not_applicable.is_none());
         let Some(cell) =
             run.find(|cell| dominant.is_none_or(|dominant| cell.disaster == *dominant))

@@ -108,7 +108,6 @@ impl<'a> Driver<'a> {
         let study = Study {
             comparison,
             scenarios: &grid.scenarios,
-            commands: &[], // TEMP: delete with `Study::commands`.
             designs: grid.designs.iter().map(|design| &design.scenario).collect(),
             disasters: &grid.disasters,
             prices,

@@ -64,7 +64,7 @@ pub(crate) fn run_command(
     CommandLine::new("run")
         .args([file])
         .options("--under", under)
-        .options("--mode", design.is_sparse().then_some("sparse"))
+        .options("--mode", design.is_sparse.then_some("sparse"))
         .options("--set", sets)
         .quoted()
 }

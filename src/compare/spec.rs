@@ -4,8 +4,7 @@ use hadr_campaign::assessment::Targets;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
 use hadr_report::command_line::CommandLine;
-use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
-use hadr_scenario::assumptions::prices::PRICES;
+use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PRICES, PriceList};
 
 use super::stopping::Stopping;
 use crate::Error;

@@ -42,6 +42,10 @@ impl Disk {
 }
 
 impl FileReader for Disk {
+    fn is_stored(&self, path: &str) -> bool {
+        Snapshot::applied().lacks_copies || self.is_resolved(path)
+    }
+
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
         // Paths appear in reports, and file names are the default names of scenarios.
         if !path.split('/').all(is_plain) {

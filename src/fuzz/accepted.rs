@@ -162,7 +162,9 @@ impl Entry {
                 "add `max_share`, such as \"2%\", so that a more frequent failure is noticed";
             return Err((at, message.into()));
         }
-        (cause.symptom, cause.needs) = (self.symptom.clone(), self.needs.clone());
+        cause.symptom.clone_from(&self.symptom);
+        cause.needs =
+            self.needs.iter().map(|need| hadr_migrate::findings::upgrade_need(need)).collect();
         (cause.upstream_bug, cause.injected_bugs) = (self.upstream_bug, self.injected_bugs.clone());
         Ok((cause, max_share.transpose()?))
     }

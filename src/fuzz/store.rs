@@ -323,9 +323,9 @@ impl FuzzTarget {
             self.write_verified(&mut shrunk.case, found, (&found_by, coincidence), watch)?;
         let violates = |record: &Record| matching_violation(found, record).is_some();
         let mut which = run_of(&path);
-        which.sets = self.vocabulary.patched(&*self.fault_free(&[])?);
+        which.added = self.vocabulary.patched(&*self.fault_free(&[])?);
         let mut is_known =
-            violates(&record) && self.injected_bugs.is_empty() && !which.sets.is_empty();
+            violates(&record) && self.injected_bugs.is_empty() && !which.added.is_empty();
         for nth in 0..PATCHED_SEEDS {
             which.seed = Some(found.seed.wrapping_add(nth));
             let patched = || which.simulate((*self.registry).clone(), Watch::default());

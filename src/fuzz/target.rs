@@ -30,7 +30,7 @@ use hadr_systems::simplifications::scripts;
 use super::runbook::{has_untested_step, is_in_every_run};
 use super::{accepted, external};
 use crate::error::{Error, catch_panic};
-use crate::load::read_scenario;
+use crate::load::read_scenario_with;
 use crate::run_spec::{check_bug_names, merge_bug_names};
 
 /// The arguments of [`FuzzTarget::open`], which become the fields of the same names.
@@ -127,8 +127,10 @@ pub(super) fn no_jitter() -> Override {
 
 /// The faults of a finding, without those of every run and the fuzzer's supervisor.
 fn generated_faults(finding: &Scenario) -> Vec<Fault> {
-    // Findings of older releases have another name for it.
-    let released = Fault { name: "looked after".to_string(), ..final_supervision() };
+    let released = Fault {
+        name: hadr_migrate::findings::OLD_SUPERVISOR_NAME.to_string(),
+        ..final_supervision()
+    };
     let is_generated = |fault: &&Fault| {
         !is_in_every_run(fault, finding) && ![&released, &final_supervision()].contains(fault)
     };
@@ -266,13 +268,13 @@ impl FuzzTarget {
         let mut all = self.sets.clone();
         all.push(no_jitter());
         all.extend(sets.iter().cloned());
-        let scenario = read_scenario(&self.file, &all, &self.vocabulary)?;
+        let scenario = read_scenario_with(&self.file, &all, &self.vocabulary)?;
         Ok(Scenario { plants: self.injected_bugs.clone(), ..(*scenario).clone() })
     }
 
     /// Loads the scenario with only the injected bugs that its file names.
     pub(crate) fn as_written(&self) -> Result<Arc<Scenario>, Error> {
-        read_scenario(&self.file, &self.sets, &self.vocabulary)
+        read_scenario_with(&self.file, &self.sets, &self.vocabulary)
     }
 
     /// Adds overrides that patch the known upstream bugs.
@@ -346,9 +348,16 @@ impl FuzzTarget {
     /// The message kinds sent during a rolling restart. Frequent kinds are repeated so that they
     /// are sampled more often.
     fn observed_message_kinds(&self, seed: u64) -> Result<Vec<String>, Error> {
-        let restarts =
-            "{kind=\"restart\",target=\"everything\",at=\"1s\",down=\"3s\",pause=\"12s\"}";
-        let plan = self.read(&[format!("fault=[{restarts}]")])?.faults;
+        let restarts = toml_edit::InlineTable::from_iter([
+            ("kind", "restart"),
+            ("target", "everything"),
+            ("at", "1s"),
+            ("down", "3s"),
+            ("pause", "12s"),
+        ]);
+        let plan = self
+            .read(&[Override::new(&["fault"], toml_edit::Array::from_iter([restarts]))])?
+            .faults;
         let mut scenario = self.fault_free(&[])?;
         Arc::make_mut(&mut scenario).faults.extend(plan.iter().cloned());
         let watch = Watch { census: true, ..Watch::default() };

@@ -2,8 +2,7 @@
 
 use hadr_campaign::cost::annual_cost;
 use hadr_core::model::Registry;
-use hadr_scenario::assumptions::price_list::PriceList;
-use hadr_scenario::assumptions::prices::PRICES;
+use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
 const NO_SPARES: &str = "[data]\nfailover_capacity_percent = 0";

@@ -13,7 +13,7 @@ fn design(name: &str, sets: &[&str]) -> Result<Case, String> {
 fn reads_volumes_and_recovery_times() {
     let sets = ["data.stored_tb=5_000", "data.written_tb_per_day=0.25", "data.restore_gbit_s=2.5"];
     let scenario = design("warm-standby", &sets).expect("a design").scenario;
-    let data = scenario.data_volumes();
+    let data = scenario.data;
     assert_eq!(data.stored_bytes, Some(5_000_000_000_000_000));
     assert_eq!(data.written_bytes_per_day, Some(250_000_000_000));
     assert_eq!((data.restore_bytes_s, data.replication_bytes_s), (Some(312_500_000), None));

@@ -350,7 +350,7 @@ fn generated_schedules_round_trip() {
         .chain([BTreeMap::from_iter(typos).into_values().collect()])
     {
         plan.insert(0, final_supervision());
-        let set = format!("fault={}", serialize::list(&plan, &design.vocabulary));
+        let set = serialize::as_override(&plan, &design.vocabulary).to_string();
         assert_eq!(design.with(&[set]).faults, plan);
     }
 }
@@ -379,7 +379,7 @@ fn mutated_schedules_round_trip() {
         }
         all.extend(generator.pick(&plan).weaker());
         all.iter_mut().enumerate().for_each(|(nth, fault)| fault.name = nth.to_string());
-        let read = design.with(&[format!("fault={}", serialize::list(&all, &design.vocabulary))]);
+        let read = design.with(&[serialize::as_override(&all, &design.vocabulary).to_string()]);
         read.faults.iter().zip(&all).for_each(|(read, made)| assert_eq!(read, made));
     }
 }
@@ -432,7 +432,7 @@ fn assert_added_faults_match_file(design: &str, plans: u64) {
         branch.add_faults(&plan);
         let result = branch.finish_checked();
         let all = [&fault_free.faults[..], &[final_supervision()], &plan].concat();
-        let faults = format!("fault={}", serialize::list(&all, &design.vocabulary));
+        let faults = serialize::as_override(&all, &design.vocabulary).to_string();
         let run = |more: &[String]| {
             let sets = [&["run.jitter=0s".to_string(), faults.clone()], more].concat();
             let whole = Session::open(design.with(&sets), design.registry.clone(), 5, watch);

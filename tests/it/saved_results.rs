@@ -188,7 +188,7 @@ fn process_named_like_role_round_trips() {
     let file = folder.file("a.toml", &format!("{ENSEMBLE}{host}\n{kill}for = '1s'"));
     let Case { scenario, registry } = Case::load(&file, &[]).expect("it is sound");
     assert_eq!(scenario.faults[0].target.of, Group::Process("zookeeper".to_string()));
-    let set = format!("fault={}", serialize::list(&scenario.faults, &Vocabulary::of(&registry)));
+    let set = serialize::as_override(&scenario.faults, &Vocabulary::of(&registry)).to_string();
     assert_eq!(Case::load(&file, &[&set]).expect("so is this").scenario.faults, scenario.faults);
 }
 

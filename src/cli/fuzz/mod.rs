@@ -511,10 +511,8 @@ pub(super) fn vary_timings(
     let Some(FailingRun { seed, plan, violation, .. }) = &found else {
         return Ok(RetimingResult::Passed { held, unseen });
     };
-    let faults = format!(
-        "fault={}",
-        serialize::standard_list(&target.full_schedule(plan)?, &target.vocabulary)
-    );
+    let faults =
+        serialize::as_override(&target.full_schedule(plan)?, &target.vocabulary).to_string();
     let run = CommandLine::new("run").args([file]).option("--seed", seed);
     let reproduce = run.options("--set", target.sets).option("--set", faults).quoted();
     Ok(RetimingResult::Violated { property: violation.property, reproduce })

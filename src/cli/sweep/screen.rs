@@ -6,7 +6,7 @@ use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
 use hadr_report::hypothetical::Hypothetical;
 use hadr_runner::Record;
-use hadr_scenario::Vocabulary;
+use hadr_scenario::{Override, Vocabulary};
 
 use super::{SweepArgs, check_conclusive};
 use crate::checkpoint::Checkpoint;
@@ -21,10 +21,10 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry, vocabulary: &Vocabulary
         return Err(Failure::BadInput(message.to_string()));
     }
     let spec = args.spec();
-    let varied = |sets: &[String]| spec.scenario(sets, vocabulary).map_err(Failure::from);
+    let varied = |sets: &[Override]| spec.scenario(sets, vocabulary).map_err(Failure::from);
     let design = varied(&[])?;
     let file = spec.design_and_disaster(vocabulary).0.expect("a design was read");
-    let parameters = screening::parameters((file, spec.sets), &varied, (registry, vocabulary))?;
+    let parameters = screening::numeric_axes((file, spec.sets), &varied, (registry, vocabulary))?;
     if parameters.is_empty() {
         let message = "nothing to screen: the design has no numeric setting under `config` that \
                        can be varied; add one with --set, or use --over";
@@ -65,7 +65,7 @@ fn run_trajectories(
         let spec = SweepSpec { seed: args.seed + nth, runs: 1, ..args.spec() };
         let mut scenarios = Vec::new();
         for step in trajectory(parameters.len(), spec.seed) {
-            scenarios.push(spec.scenario(&step.sets(parameters), vocabulary)?);
+            scenarios.push(spec.scenario(&screening::overrides(&step, parameters), vocabulary)?);
         }
         let plan = (spec.plan(&scenarios, vocabulary), ShardIndex::WHOLE);
         let comparison = args.simulate(&scenarios, plan, Some(checkpoint), registry)?;

@@ -3,7 +3,7 @@
 use hadr_core::model::Registry;
 use hadr_import as import;
 use hadr_migrate::aliases::ALIASES;
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::definition::format::KINDS;
 use hadr_scenario::definition::schema::schema;
 use hadr_scenario::reader::bounds::MEASURES;
@@ -131,7 +131,7 @@ fn rejects_both_spellings_in_one_table() {
     let error = read("[run]\noutage_threshold = '1s'\nnoticeable = '2s'", &[]).unwrap_err();
     assert_eq!(error.claim, "both \"outage_threshold\" and its old name \"noticeable\" are set");
     assert_eq!(error.line, 3);
-    let error = Prices::read(&format!("{PRICES}mwh = 1\n")).unwrap_err();
+    let error = PriceList::read(&format!("{PRICES}mwh = 1\n")).unwrap_err();
     assert!(error.ends_with("`price_per_mwh`: `mwh` is its old name; remove `mwh`"), "{error}");
 }
 
@@ -150,7 +150,7 @@ fn errors_use_standard_names() {
         let error = read("include = 'old.toml'", &[set]).unwrap_err().to_string();
         assert!(error.contains(name), "{error}");
     }
-    let error = Prices::read(&format!("{PRICES}x = 1\n")).unwrap_err();
+    let error = PriceList::read(&format!("{PRICES}x = 1\n")).unwrap_err();
     assert!(error.ends_with("of `price_per_mwh`, `overhead_percent`, `g_co2_per_kwh`"), "{error}");
 }
 

@@ -47,7 +47,7 @@ pub(crate) fn instructions(import: &PathImport, edit: &Edit) -> Vec<String> {
         let action = match operation {
             Operation::Set => format!("set {name} to \"{value}\"{within}"),
             Operation::Append => format!("add \"{value}\" to {name}{within}"),
-            Operation::Paste | Operation::Unsupported | _ => format!("paste this{within}"),
+            Operation::Paste | Operation::Unsupported => format!("paste this{within}"),
         };
         format!("{path}:{line}, {owner}: {action}")
     };

@@ -9,7 +9,8 @@ use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_campaign::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::design::{
-    DesignParams, Home, Operators, Shape, Standby, StandbyKind, Systems, Timeouts, load_text,
+    BackupSchedule, DesignParams, Home, Operators, RecoveryInputs, Shape, Standby, StandbyKind,
+    Systems, Timeouts,
 };
 use hadr_plan::estate::Configuration;
 use hadr_runner::objectives::Objectives;
@@ -33,8 +34,12 @@ const DESIGNS: [(&str, &str); 6] = [
     ),
     ("three-city-five-centre", "One cluster that stores each write in two of three cities."),
 ];
-const COLD_STANDBY: &str = "recovery.cold_standby = \"remote\"\n\
-    backup = [{ site = \"remote\", interval = \"2h\", retention = \"1d\" }]\n";
+const COLD_BACKUP: BackupSchedule = BackupSchedule {
+    site: "remote",
+    interval: SimDuration::from_secs(2 * 3_600),
+    retention: SimDuration::from_secs(86_400),
+    is_immutable: false,
+};
 const COPY_INTERVAL: SimDuration = SimDuration::from_secs(900);
 /// Between the centres of one city.
 const METRO_KM: u64 = 40;
@@ -120,20 +125,26 @@ pub(crate) fn designs(
     let changed_tb_per_day = given.changed_tb_per_day.unwrap_or(changed);
     let distance_km = given.distance_km.unwrap_or(1_000);
     #[expect(clippy::float_arithmetic, reason = "converts a unit")]
-    let own_gbit_s = own.data_volumes().replication_bytes_s.map(|bytes| bytes as f64 / 125e6);
+    let own_gbit_s = own.data.replication_bytes_s.map(|bytes| bytes as f64 / 125e6);
     let bandwidth_gbit_s = given.bandwidth_gbit_s.or(own_gbit_s).unwrap_or(5.0);
     let configuration = cluster_settings::configuration(&cluster.design());
     let cluster_settings =
         BTreeSet::from_iter(configuration.settings.iter().map(|it| it.key.clone()));
-    let volumes = format!(
-        "data.stored_tb = {stored_tb:.6}\ndata.written_tb_per_day = {changed_tb_per_day:.6}\n\
-         data.replication_gbit_s = {bandwidth_gbit_s:.6}\n"
-    );
+    let data = vec![
+        ("stored_tb", stored_tb),
+        ("written_tb_per_day", changed_tb_per_day),
+        ("replication_gbit_s", bandwidth_gbit_s),
+    ];
     let mut designs = Vec::new();
     for ((name, _), design) in DESIGNS.iter().zip(layouts(systems, &configuration, distance_km)) {
         let is_cold = design.shape.standby.is_some_and(|it| it.kind == StandbyKind::Cold);
-        let text = [&*volumes, if is_cold { COLD_STANDBY } else { "" }, &design.text()].concat();
-        let design = load_text(name, &text, &cluster.vocabulary)?;
+        let recovery = RecoveryInputs {
+            data: data.clone(),
+            has_cold_standby: is_cold,
+            backups: Vec::from_iter(is_cold.then_some(COLD_BACKUP)),
+            ..RecoveryInputs::default()
+        };
+        let design = design.load(name, &recovery, &cluster.vocabulary)?;
         if let Some(reason) = simulator.evaluator.rejection(&design) {
             return Err(Error::InvalidInput(format!(
                 "--dr: {name} cannot run with this cluster's settings: {reason}; see `hadr check`"
@@ -267,7 +278,6 @@ fn compare(
     let study = Study {
         comparison: &Comparison { plan, records },
         scenarios: &scenarios,
-        commands: &[],
         designs: designs.iter().collect(),
         disasters: &disasters,
         prices: &PriceList::default(),

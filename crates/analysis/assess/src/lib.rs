@@ -34,8 +34,6 @@ use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
 use hadr_check::{CheckReport, Severity};
 use hadr_scenario::{Diagnostic, Scenario};
-// TEMP: src/folders.rs uses `hadr_systems::config_files`.
-pub use hadr_systems::config_files;
 use hadr_systems::graph::{DependencyGraph, Impact};
 use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_systems::{dependencies, graph, sole_servers};

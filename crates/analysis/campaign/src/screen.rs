@@ -26,16 +26,6 @@ pub struct Step {
     pub turned: Option<usize>,
 }
 
-impl Step {
-    /// The `--set` overrides for this point.
-    pub fn sets(&self, parameters: &[Axis]) -> Vec<String> {
-        let set = |(parameter, level): (&Axis, &usize)| {
-            format!("{}={}", parameter.path, parameter.values[*level])
-        };
-        parameters.iter().zip(&self.levels).map(set).collect()
-    }
-}
-
 /// A parameter's effect, in seconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Effect {

@@ -53,22 +53,6 @@ pub struct Summary {
     pub cells: Vec<CellSummary>,
     /// Every architecture against the first one, disaster by disaster.
     pub paired: Vec<PairSummary>,
-    // TEMP: src/cli/screening.rs must read `DesignAssessment::years`, and hypothetical.rs must stop
-    // marking these two fields. Then delete them and the two types below.
-    pub years: Vec<TempYear>,
-    pub decision: Option<TempDecision>,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct TempYear {
-    pub architecture: String,
-    pub away: SimDuration,
-    pub mostly: String,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct TempDecision {
-    pub choices: Vec<TempYear>,
 }
 
 /// One architecture under one disaster.
@@ -213,7 +197,6 @@ impl Summary {
             runs: comparison.plan.runs,
             cells: cells.collect(),
             paired: paired(comparison),
-            ..Summary::default() // TEMP: delete with `years` and `decision`.
         }
     }
 

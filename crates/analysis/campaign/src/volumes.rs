@@ -51,7 +51,7 @@ pub(crate) struct DataLink {
 
 impl Volumes {
     pub(crate) fn of(design: &Scenario, prices: &PriceList) -> Volumes {
-        let (own, fallback, topology) = (design.data_volumes(), &prices.data, &design.topology);
+        let (own, fallback, topology) = (design.data, &prices.data, &design.topology);
         let tb = |bytes| float(bytes) / 1e12;
         let gbit_s = |bytes_s| float(bytes_s) / 125e6;
         let changed_tb_per_day = own.written_bytes_per_day.map_or(fallback.written_tb_per_day, tb);
@@ -66,7 +66,7 @@ impl Volumes {
             let limit = replication.filter(|_| regions[0] != regions[1]).unwrap_or(f64::MAX);
             DataLink { regions, gbit_s: is_set.then(|| gbit_s(link.bandwidth_bytes_s).min(limit)) }
         };
-        let backups = Vec::from_iter(design.backups().into_iter().map(|policy| {
+        let backups = Vec::from_iter(design.backups.iter().cloned().map(|policy| {
             let source = design.source_of(&policy);
             let regions = [String::new(), topology.sites[source].region.clone()];
             let link = match policy.site {

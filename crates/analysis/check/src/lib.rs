@@ -15,7 +15,6 @@ pub mod quorum;
 mod repeats;
 pub mod reproduction;
 mod sole_servers;
-mod temp;
 mod workload;
 
 use std::cmp::Reverse;
@@ -32,7 +31,6 @@ pub use hadr_scenario::SourceSpan;
 pub use repeats::{Mistake, cite_all_files, count_mistakes, mistakes};
 pub use reproduction::{Observation, Proof, Reproduction, Run, Symptom};
 pub use sole_servers::SoleServer;
-pub use temp::{OversizedQuorum, oversized_quorums};
 pub use workload::{Clients, Workload};
 
 /// The result of checking a design.

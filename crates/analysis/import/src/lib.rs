@@ -117,10 +117,10 @@ fn run(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<(Imported, Vec<String>, Coverage), Diagnostic> {
-    if let Some(profile) = &inputs.profile {
+    if let Some(profile) = inputs.hadoop_profile() {
         let known: Vec<&str> =
             vocabulary.profiles_of("hadoop").iter().map(|known| known.0).collect();
-        if !known.contains(&profile.as_str()) {
+        if !known.contains(&profile) {
             let error = SpannedError::unknown(SourcePos::default(), "profile", profile, known);
             let SpannedError { claim: message, hint, .. } = error;
             return Err(Diagnostic { hint, ..Diagnostic::of_file("--profile", message) });
@@ -173,9 +173,4 @@ pub fn same_host(one: &str, other: &str) -> bool {
     };
     let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
     short(&one, &other) || short(&other, &one)
-}
-
-// TEMP: src/cli/check.rs and report/src/assess/ci.rs use the text itself as the fingerprint.
-pub fn fingerprint(message: &str) -> String {
-    message.to_string()
 }

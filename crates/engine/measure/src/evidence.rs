@@ -167,16 +167,6 @@ impl MirrorLag {
     pub fn is_unusual(&self, lag: SimDuration) -> bool {
         self.cycle.saturating_add(MirrorLag::MARGIN) < lag
     }
-
-    // TEMP: callers read the field `role`.
-    pub fn role(&self) -> &str {
-        &self.role
-    }
-
-    // TEMP: callers read the field `unit`.
-    pub fn unit(&self) -> &str {
-        &self.unit
-    }
 }
 
 /// What a consumer group did with the records.

@@ -8,7 +8,6 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term};
-use hadr_core::log_line;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -235,7 +234,7 @@ where
             }
             SystemCall::Log { text } => {
                 let text = String::from_iter(text.chars().take(LOG_CHARS_MAX));
-                log_line(ctx, &text.replace(char::is_control, " "));
+                ctx.log_line(&text.replace(char::is_control, " "));
             }
             // The conversation owns the program.
             SystemCall::Reusable => {}

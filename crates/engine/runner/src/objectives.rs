@@ -398,7 +398,7 @@ fn copies_of<'a>(
     let copy = objective.copy.as_deref();
     record.evidence.mirror_lags.iter().filter(move |lag| {
         objective.measure.is_of_copies()
-            && copy.is_none_or(|name| name == lag.mirror || name == lag.role())
+            && copy.is_none_or(|name| name == lag.mirror || name == lag.role)
     })
 }
 

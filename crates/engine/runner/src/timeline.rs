@@ -9,7 +9,6 @@ use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, HistoryEvent, Role};
-use hadr_core::log_lines;
 use hadr_core::model::{EventSpec, Names, Registry};
 use hadr_measure::evidence::{NamedEvent, TimelineData};
 use hadr_status::delivery::is_delivery;
@@ -153,7 +152,7 @@ impl Timeline {
 
     /// The lines together with the logs of external programs, in time order.
     pub(super) fn with_logs(&self, world: &World) -> Vec<TimelineLine> {
-        let logs = log_lines(world).iter().map(|line| TimelineLine {
+        let logs = world.log_lines().iter().map(|line| TimelineLine {
             at: line.at,
             event: line.event,
             who: world.process_name(line.by).to_string(),

@@ -44,19 +44,6 @@ impl BackupPolicy {
 }
 
 impl Scenario {
-    // TEMP: callers read the field.
-    pub fn backups(&self) -> Vec<BackupPolicy> {
-        self.backups.clone()
-    }
-    // TEMP: callers read the field.
-    pub const fn data_volumes(&self) -> crate::recovery::DataVolumes {
-        self.data
-    }
-    // TEMP: callers read the field.
-    pub fn disk_space(&self, name: &str) -> Option<crate::disk_space::DiskSpace> {
-        self.topology.hosts.iter().find(|host| host.name == name)?.disk_space
-    }
-
     /// The first site that runs a system of `backup`, from which its data is sent.
     pub fn source_of(&self, backup: &BackupPolicy) -> usize {
         let topology = &self.topology;

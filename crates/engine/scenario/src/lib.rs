@@ -38,14 +38,3 @@ pub use syntax::diagnostic::Diagnostic;
 pub use syntax::overrides::Override;
 pub use syntax::source::FileReader;
 pub use vocabulary::Vocabulary;
-
-// TEMP: the importer stops using this.
-pub enum SettingScope<'a> {
-    Section(&'a str),
-}
-
-impl SettingScope<'_> {
-    pub const fn predates(self, _keys: &[&str], _vocabulary: &Vocabulary) -> bool {
-        false
-    }
-}

@@ -5,15 +5,6 @@ use hadr_core::engine::digest::hash;
 use crate::model::Scenario;
 
 impl Scenario {
-    // TEMP: callers read the field.
-    pub const fn is_sparse(&self) -> bool {
-        self.is_sparse
-    }
-    // TEMP: callers read the field.
-    pub const fn do_probes_back_off(&self) -> bool {
-        self.do_probes_back_off
-    }
-
     /// Omits idle heartbeats while the cluster is steady.
     pub fn make_sparse(&mut self) {
         if !std::mem::replace(&mut self.is_sparse, true) {

@@ -274,17 +274,6 @@ impl Settings {
         layers.map(|(name, _)| name.as_str())
     }
 
-    // TEMP: callers use `overriding`.
-    pub fn overruling(&self, set: &str) -> impl Iterator<Item = String> {
-        let paths = match crate::Override::written(set).path().as_slice() {
-            [table, _, key] if table == "config" => {
-                self.overriding(key).map(|name| format!("override.{name}.{key}")).collect()
-            }
-            _ => Vec::new(),
-        };
-        paths.into_iter()
-    }
-
     /// Merges the family, role and process settings, in that order. The process builder applies the
     /// nameservice scope later.
     pub fn config_of(&self, process: &ProcessSpec) -> Config {

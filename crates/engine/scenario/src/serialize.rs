@@ -33,15 +33,6 @@ pub fn as_override(faults: &[Fault], vocabulary: &Vocabulary) -> Override {
     Override::new(&["fault"], Array::from_iter(list))
 }
 
-// TEMP: callers use `as_override`.
-pub fn list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    as_override(faults, vocabulary).as_str()[6..].to_string()
-}
-// TEMP: callers use `as_override`.
-pub fn standard_list(faults: &[Fault], vocabulary: &Vocabulary) -> String {
-    list(faults, vocabulary)
-}
-
 /// Quotes a string for TOML.
 pub fn text(text: &str) -> String {
     Value::from(text).to_string()

@@ -3,7 +3,6 @@
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::time::SimDuration;
-use hadr_core::model::restart::step_key;
 use hadr_core::model::runbook::{
     Action, CANCEL_ON_RECOVERY, FAILBACK, FAILOVER, KEEP_READ_ONLY, Step, decode,
 };
@@ -20,13 +19,7 @@ const fn step(action: Action, duration: Option<SimDuration>) -> Step {
 
 /// The list of steps that the scenario has under `key`, if any.
 fn written_steps(config: &Config, key: &str) -> Option<Vec<Step>> {
-    let mut steps = decode(config.written(key)?)?;
-    // TEMP: delete this `if` with `step_key`.
-    if let Some((index, nanos)) = config.written(&step_key(key)).and_then(|it| it.split_once(':')) {
-        let duration = nanos.parse().ok().map(SimDuration::from_nanos);
-        steps.insert(index.parse().ok()?, step(Action::RestartClients, duration));
-    }
-    Some(steps)
+    decode(config.written(key)?)
 }
 
 #[derive(Clone, Debug)]

@@ -79,7 +79,7 @@ pub(crate) const JOBS_ABANDONED: EventSpec =
     detail("yarn/jobs-abandoned", "{0} jobs were left at a site that never completed them");
 pub(crate) const JOBS_RESUBMITTED: EventSpec =
     detail("yarn/jobs-resubmitted", "{0} jobs were resubmitted at another site");
-pub const TOTALS: EventSpec =
+pub(crate) const TOTALS: EventSpec =
     detail("yarn/job-totals", "jobs: {0} lost, {1} run twice; work redone: {2} tasks ({3s} s)");
 pub(crate) const COMMAND_DONE: EventSpec = headline(
     "rmadmin/done",

@@ -33,5 +33,3 @@ pub const FIX: hadr_core::model::BugSpec = hadr_core::model::BugSpec {
 #[cfg(test)]
 mod tests;
 mod values;
-
-pub use events::TOTALS as JOB_TOTALS;

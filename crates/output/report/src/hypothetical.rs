@@ -60,15 +60,13 @@ impl Hypothetical {
     pub(crate) fn marked_summary(&self, summary: &Summary) -> Summary {
         let mut marked = summary.clone();
         self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
-        self.mark(marked.years.iter_mut().map(|year| &mut year.architecture));
         self.mark(marked.paired.iter_mut().flat_map(|pair| [&mut pair.first, &mut pair.second]));
-        let choices = marked.decision.iter_mut().flat_map(|decision| &mut decision.choices);
-        self.mark(choices.map(|choice| &mut choice.architecture));
         marked
     }
 
     pub(crate) fn marked_assessment(&self, assessment: &Assessment) -> Assessment {
         let mut marked = assessment.clone();
+        marked.statistics = self.marked_summary(&assessment.statistics);
         self.mark(marked.cells.iter_mut().map(|cell| &mut cell.architecture));
         self.mark(marked.designs.iter_mut().map(|design| &mut design.architecture));
         let verdicts = marked.recommendation.iter_mut().flat_map(|answer| &mut answer.designs);

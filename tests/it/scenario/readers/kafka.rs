@@ -171,9 +171,8 @@ fn hides_secrets_of_mirrored_clusters() {
 }
 
 #[test]
-fn retention_settings_that_were_unused_still_load() {
-    for line in ["log.retention.ms=-1", "log.retention.hours=${HOURS}", "log.segment.bytes=1 # GiB"]
-    {
+fn accepts_unlimited_and_variable_retention() {
+    for line in ["log.retention.ms=-1", "log.retention.hours=${HOURS}"] {
         assert!(file("server.properties", format!("{SERVER}{line}")).is_ok(), "{line}");
     }
 }

@@ -32,8 +32,6 @@ pub struct Study<'a> {
     pub comparison: &'a Comparison,
     /// By cell.
     pub scenarios: &'a [Option<Arc<Scenario>>],
-    // TEMP: unused. Delete it here, in src/compare/driver.rs and in assess/src/dr.rs.
-    pub commands: &'a [String],
     pub designs: Vec<&'a Scenario>,
     pub disasters: &'a [Disaster],
     pub prices: &'a PriceList,

@@ -94,16 +94,5 @@ impl Assessment {
         let runs = (0..cells.len()).map(|index| records(index, RtoLevel::FullRecovery));
         let cells = Vec::from_iter(cells.iter().zip(runs));
         self.totals_scope = add_totals(&mut self.designs, &cells, &rated.full_recovery);
-
-        // TEMP: delete with `Summary::years`.
-        for design in &self.designs {
-            self.statistics.years.extend(design.years.full_recovery.iter().map(|year| {
-                crate::summary::TempYear {
-                    architecture: design.architecture.clone(),
-                    away: year.downtime,
-                    mostly: year.main_cause.clone(),
-                }
-            }));
-        }
     }
 }

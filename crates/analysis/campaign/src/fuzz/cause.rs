@@ -58,13 +58,9 @@ impl Cause {
     }
 
     fn covers_symptom(&self, other: &str) -> bool {
-        // Release 0.3.0 had one symptom for every write of a deposed external program. Its entries
-        // keep the two causes that no program can avoid, and never cover a running leader.
-        let released = || {
-            let without_pause = other.replacen("leader that was paused,", "leader,", 1);
-            without_pause.replacen("accepted a delayed write", "accepted a write", 1)
-        };
-        self.symptom.is_empty() || self.symptom == other || self.symptom == released()
+        self.symptom.is_empty()
+            || self.symptom == other
+            || hadr_migrate::findings::is_old_symptom(&self.symptom, other)
     }
 
     /// The faults that the failure needs, for display.

@@ -79,7 +79,6 @@ impl Target {
 
 /// What the user does with a [`Spelling`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Operation {
     /// Sets the variable or YAML field `name` to `value`.
     Set,

@@ -50,6 +50,11 @@ pub struct Inputs {
 }
 
 impl Inputs {
+    /// The standard name of the profile that the user chose.
+    pub(crate) fn hadoop_profile(&self) -> Option<&str> {
+        Some(hadr_migrate::aliases::standard_name("profiles", self.profile.as_deref()?))
+    }
+
     /// Adds a file for the [`FileFlag`] with this name.
     pub fn add(&mut self, flag: &'static str, path: &str) {
         self.files.push((flag, path.to_string()));

@@ -141,7 +141,7 @@ impl ScenarioWriter<'_> {
         let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
         for keys in keys {
             let profile = match keys.family {
-                "hadoop" => inputs.profile.as_deref().or(keys.profile),
+                "hadoop" => inputs.hadoop_profile().or(keys.profile),
                 // Otherwise omit the profile, so that a design using this configuration keeps its
                 // own.
                 "mysql" => (has_group || self.cluster.is_mysql).then_some("mysql-8.4"),

@@ -208,12 +208,14 @@ impl DesignParams<'_> {
         recovery: &RecoveryInputs,
         vocabulary: &Vocabulary,
     ) -> Result<Scenario, Diagnostic> {
-        load_sparse(name, &Generated(self.document(recovery)), vocabulary)
-    }
-
-    // TEMP: assess/src/dr.rs must call `DesignParams::load`.
-    pub fn text(&self) -> String {
-        self.document(&RecoveryInputs::default()).to_string()
+        let path = format!("{name}.toml");
+        match load(&path, &[], &Generated(self.document(recovery)), vocabulary)?.document {
+            Document::Scenario(mut scenario) => {
+                scenario.make_sparse();
+                Ok(*scenario)
+            }
+            Document::Disaster(_) => Err(Diagnostic::of_file(&path, "the design has no topology")),
+        }
     }
 
     pub(crate) const fn has_snapshots(&self) -> bool {
@@ -234,27 +236,6 @@ impl FileReader for Generated {
 
     fn generated(&self, _: &str) -> Option<&DocumentMut> {
         Some(&self.0)
-    }
-}
-
-// TEMP: assess/src/dr.rs must call `DesignParams::load`. Then inline `load_sparse` there.
-pub fn load_text(name: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Diagnostic> {
-    let document = text.parse().expect("`DesignParams::text` gives TOML");
-    load_sparse(name, &Generated(document), vocabulary)
-}
-
-fn load_sparse(
-    name: &str,
-    generated: &Generated,
-    vocabulary: &Vocabulary,
-) -> Result<Scenario, Diagnostic> {
-    let path = format!("{name}.toml");
-    match load(&path, &[], generated, vocabulary)?.document {
-        Document::Scenario(mut scenario) => {
-            scenario.make_sparse();
-            Ok(*scenario)
-        }
-        Document::Disaster(_) => Err(Diagnostic::of_file(&path, "the design has no topology")),
     }
 }
 

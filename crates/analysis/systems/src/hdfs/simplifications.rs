@@ -105,6 +105,6 @@ fn leaves_hbase_uncopied(plan: &Plan<'_>) -> bool {
         let own = plan.all("namenode").find(|namenode| group(namenode) == group(master));
         own.or_else(|| plan.all("namenode").next()).is_some_and(|it| is_source(plan, it))
     };
-    let has_backup = plan.scenario.backups().iter().any(|backup| backup.covers("hbase"));
+    let has_backup = plan.scenario.backups.iter().any(|backup| backup.covers("hbase"));
     !plan.has("hbase-replication") && !has_backup && plan.all("hbase-master").any(is_on_source)
 }

@@ -35,7 +35,7 @@ pub const fn severity(lag: &MirrorLag) -> (bool, u64, SimDuration) {
 /// `explains` adds what a lag means, which a list needs only once.
 pub fn lag_text(lag: &MirrorLag, explains: bool) -> String {
     let amount = |span: SimDuration, count| {
-        format!("{} ({})", rounded(span.max(LAG_RESOLUTION)), plural(count, lag.unit()))
+        format!("{} ({})", rounded(span.max(LAG_RESOLUTION)), plural(count, &lag.unit))
     };
     let meaning =
         if explains { ", and losing its source then would have lost that much" } else { "" };
@@ -46,7 +46,7 @@ pub fn lag_text(lag: &MirrorLag, explains: bool) -> String {
         parts.push(format!("it was still {at_end} behind at the end"));
     }
     if 0 < lag.never_copied {
-        let writes = plural(lag.never_copied, lag.unit());
+        let writes = plural(lag.never_copied, &lag.unit);
         parts.push(format!("it never copied {writes}, which the source had deleted or it skipped"));
     }
     let text = parts.join("; ");

@@ -179,7 +179,6 @@ fn old_primary_keeps_address(plan: &Plan<'_>) -> bool {
             || plan.all(POSTGRESQL).any(is_unfenced))
 }
 
-/// This also tells the user when `hms-on-kudu` has the meaning of the first release.
 fn emulates_row_store(plan: &Plan<'_>) -> bool {
     let has_transactions = |metastore| {
         plan.setting(metastore, hadr_hms::keys::RAW_STORE_IMPL).ends_with(".ObjectStore")

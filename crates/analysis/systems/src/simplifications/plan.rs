@@ -259,7 +259,7 @@ pub(crate) const fn is_failure(fault: &Fault) -> bool {
 
 pub(crate) fn has_limited_disk(plan: &Plan<'_>, role: &'static str) -> bool {
     let hosts = &plan.scenario.topology.hosts;
-    plan.all(role).any(|process| plan.scenario.disk_space(&hosts[process.host].name).is_some())
+    plan.all(role).any(|process| hosts[process.host].disk_space.is_some())
 }
 
 pub(crate) fn is_power_cycle(fault: &Fault) -> bool {

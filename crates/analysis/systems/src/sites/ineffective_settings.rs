@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::model::restart::step_key;
-use hadr_core::model::runbook::{FAILBACK, FAILOVER};
+use hadr_core::model::runbook::{Action, FAILBACK, FAILOVER, decode};
 use hadr_hms::service_keys::DISCOVERY;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec};
@@ -92,7 +91,11 @@ impl Route<'_> {
 
     fn list_without_restart(&self, controller: &ProcessSpec) -> Option<&'static str> {
         let config = self.plan.scenario.settings.config_of(controller);
-        let lacks = |key| config.written(key).is_some() && config.written(&step_key(key)).is_none();
+        let lacks = |key| {
+            let steps = config.written(key).and_then(decode);
+            steps
+                .is_some_and(|steps| steps.iter().all(|step| step.action != Action::RestartClients))
+        };
         let fails_back = self.plan.commands("site-failback").next().is_some();
         match controller.role.as_str() {
             "site-failover" if lacks(FAILOVER) => Some("failover"),

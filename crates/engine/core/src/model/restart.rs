@@ -7,12 +7,6 @@
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port};
 
-/// The setting for the position and duration of `restart-clients` in the list of steps at `key`.
-// TEMP: encode `Action::RestartClients` in the list like any other step, and delete this.
-pub fn step_key(key: &str) -> String {
-    format!("{key}.restart-clients")
-}
-
 /// Where an application's service manager listens.
 pub const RESTART_PORT: Port = Port(2223);
 

@@ -7,7 +7,6 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
-use hadr_core::{is_half_open, stalled_connections};
 use hadr_faults::{End, InjectionOutcome, Kind};
 use hadr_status::{ProcessState, Report, View};
 
@@ -222,7 +221,7 @@ fn orphaned_row_locks(view: &SessionView<'_>) -> Option<String> {
         })?;
         let has_vanished = |client: &_| {
             view.state(*client) == ProcessState::Paused
-                || is_half_open(view.world(), server.process, *client)
+                || view.world().is_half_open(server.process, *client)
         };
         let client = holders.into_iter().map(ProcessId).find(has_vanished)?;
         let (server, client) = (&server.name, view.world().process_name(client));
@@ -232,7 +231,7 @@ fn orphaned_row_locks(view: &SessionView<'_>) -> Option<String> {
 
 fn old_address(view: &SessionView<'_>) -> Option<String> {
     let world = view.world();
-    let stalled = stalled_connections(world).into_iter().find(|connection| {
+    let stalled = world.stalled_connections().into_iter().find(|connection| {
         connection.has_old_address && connection.since + STALLED_MIN <= world.now()
     })?;
     let [from, to] = [stalled.from, stalled.to].map(|process| world.process_name(process));

@@ -1,7 +1,6 @@
 //! Slows the probes of a run during a long outage.
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::set_think_time_min;
 
 use super::{Goal, Session};
 
@@ -26,6 +25,6 @@ impl Session {
             && !matches!(goal, Goal::Audited);
         let gap = waited.scaled(1, WAIT_PER_GAP).min(GAP_MAX);
         let gap = if is_in_long_outage { gap } else { SimDuration::ZERO };
-        set_think_time_min(&mut self.world, gap);
+        self.world.set_think_time_min(gap);
     }
 }

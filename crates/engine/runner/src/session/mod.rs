@@ -155,7 +155,7 @@ impl Session {
             world.trace();
         }
         if watch.story {
-            hadr_core::keep_log_lines(&mut world);
+            world.keep_log_lines();
         }
         let count = |names: &[String]| u32::try_from(names.len()).expect("the index fits in u32");
         let zero = SimTime::START + scenario.run.warm_up;
@@ -405,7 +405,7 @@ impl Session {
             }
             if self.world.now() == check_at {
                 self.probe_stores_if_due();
-                if self.scenario.do_probes_back_off() {
+                if self.scenario.do_probes_back_off {
                     self.pace_probes(goal);
                 }
             }

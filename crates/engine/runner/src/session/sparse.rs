@@ -18,7 +18,7 @@ pub(super) fn start(scenario: &Scenario, world: &mut World) -> SimTime {
     let links = [&network.rack, &network.site, &network.wan].into_iter();
     let is_lossy = links.chain(network.pairs.values()).any(|link| link.loss_ppm != 0);
     let is_contended = cpu.spread_ppm != 0 || !cpu.wait.is_zero();
-    if !scenario.is_sparse() || is_lossy || is_contended || can_fail_unannounced(scenario, world) {
+    if !scenario.is_sparse || is_lossy || is_contended || can_fail_unannounced(scenario, world) {
         return SimTime::NEVER;
     }
     world.enable_sparse_mode();
@@ -32,7 +32,7 @@ pub(super) fn start(scenario: &Scenario, world: &mut World) -> SimTime {
 pub(super) fn awaited_lease(scenario: &Scenario, world: &World, model: SimDuration) -> SimDuration {
     let longest = world.longest_lease();
     let outlasts_run = scenario.run.warm_up + scenario.run.horizon < longest;
-    if scenario.is_sparse() && outlasts_run && !can_fail_unannounced(scenario, world) {
+    if scenario.is_sparse && outlasts_run && !can_fail_unannounced(scenario, world) {
         return model.max(NEW_TICKET_WINDOW);
     }
     longest

@@ -4,4 +4,3 @@ pub mod cities;
 pub(crate) mod hardware;
 pub mod hazards;
 pub mod price_list;
-pub mod prices;

@@ -2,6 +2,7 @@
 //! `lost_acked = 0`.
 
 use hadr_core::engine::config::parse_duration;
+use hadr_migrate::aliases::standard_name;
 
 use crate::model::{Bound, Measure, Objective, Statistic};
 use crate::syntax::diagnostic::{SourcePos, SpannedError, shortened};
@@ -59,7 +60,9 @@ pub(crate) fn read_measure(
         Some((prefix, measure_name)) => (Some(prefix), measure_name),
         None => (None, name),
     };
-    let row = |measure_name: &str| MEASURES.iter().find(|row| row.0 == measure_name);
+    let row = |measure_name: &str| {
+        MEASURES.iter().find(|row| row.0 == standard_name("measures", measure_name))
+    };
     let (row, statistic) = match (row(measure_name), measure_name.rsplit_once('_')) {
         (Some(row), _) => (row, Statistic::Each),
         (None, Some((measure_name, suffix))) => match (row(measure_name), statistic(suffix)) {

@@ -1,7 +1,6 @@
 //! Reads the `[runbook]` table into the settings of the site failover processes.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_core::model::restart::step_key;
 use hadr_core::model::runbook::{
     Action, CANCEL_ON_RECOVERY, FAILBACK, FAILOVER, KEEP_READ_ONLY, Step, decode, encode,
 };
@@ -12,7 +11,6 @@ use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
 const FAMILY: &str = "sites";
-const RESTART_CLIENTS: &str = "restart-clients";
 /// Holds the `fuzz` field. No model reads it.
 const FUZZED: &str = "hadr.runbook.fuzz";
 const STEPS_MAX: usize = 100;
@@ -24,7 +22,6 @@ impl Scenario {
         [FAILOVER, FAILBACK].into_iter().any(|list| {
             let steps = written(list).and_then(|text| decode(text)).unwrap_or_default();
             steps.iter().any(|step| step.action.name() == action)
-                || action == RESTART_CLIENTS && written(&step_key(list)).is_some()
         })
     }
 }
@@ -35,9 +32,6 @@ pub(super) fn read_runbook(root: Fields<'_>, settings: &mut Settings) -> Result<
     for (field, key) in [("failover", FAILOVER), ("failback", FAILBACK)] {
         if let Some(list) = runbook.node(field) {
             keys.insert(key.to_string(), encode(&read_steps(field, list)?));
-            if let Some(restart) = read_restart(field, list)? {
-                keys.insert(step_key(key), restart);
-            }
         }
     }
     for (field, key) in
@@ -74,9 +68,8 @@ fn read_steps(field: &str, list: &Node) -> Result<Vec<Step>, SpannedError> {
         let message = format!("`{field}` has more than {STEPS_MAX} steps");
         return Err(SpannedError::at(extra.place, message).hint("combine `prepare` steps"));
     }
-    let others = nodes.iter().filter(|node| !has_action(node, RESTART_CLIENTS));
-    let steps = others.map(|node| read_step(Fields(node))).collect::<Result<Vec<_>, _>>()?;
-    let mut redirects = nodes.iter().filter(|node| has_action(node, Action::Redirect.name()));
+    let steps = nodes.iter().map(|node| read_step(Fields(node))).collect::<Result<Vec<_>, _>>()?;
+    let mut redirects = nodes.iter().filter(|node| has_action(node, Action::Redirect));
     if redirects.next().is_none() {
         return Err(SpannedError::at(
             list.place,
@@ -88,38 +81,35 @@ fn read_steps(field: &str, list: &Node) -> Result<Vec<Step>, SpannedError> {
         let message = format!("`{field}` has more than one `redirect` step");
         return Err(SpannedError::at(second.place, message).hint("remove this one"));
     }
+    check_restart(field, nodes)?;
     Ok(steps)
 }
 
-fn has_action(step: &Node, action: &str) -> bool {
-    Fields(step).text("action") == Some(action)
+fn has_action(step: &Node, action: Action) -> bool {
+    Fields(step).text("action") == Some(action.name())
 }
 
 /// The `duration` of the failover's `restart-clients` step, if it has one.
 pub fn client_restart_time(scenario: &Scenario) -> Option<SimDuration> {
-    let step = scenario.settings.families.get(FAMILY)?.keys.get(&step_key(FAILOVER))?;
-    step.split_once(':')?.1.parse().ok().map(SimDuration::from_nanos)
+    let steps = decode(scenario.settings.families.get(FAMILY)?.keys.get(FAILOVER)?)?;
+    steps.into_iter().find(|step| step.action == Action::RestartClients)?.duration
 }
 
-/// Encodes the position and duration of the list's `restart-clients` step.
-fn read_restart(field: &str, list: &Node) -> Result<Option<String>, SpannedError> {
-    let nodes = list.list().unwrap_or_default();
-    let mut restarts = nodes.iter().enumerate().filter(|it| has_action(it.1, RESTART_CLIENTS));
-    let Some((index, node)) = restarts.next() else { return Ok(None) };
+/// The applications restart at most once, after they have been redirected.
+fn check_restart(field: &str, nodes: &[Node]) -> Result<(), SpannedError> {
+    let mut restarts =
+        nodes.iter().enumerate().filter(|(_, step)| has_action(step, Action::RestartClients));
+    let Some((index, node)) = restarts.next() else { return Ok(()) };
 
     if let Some((_, second)) = restarts.next() {
-        let message = format!("`{field}` has more than one `{RESTART_CLIENTS}` step");
+        let message = format!("`{field}` has more than one `restart-clients` step");
         return Err(SpannedError::at(second.place, message).hint("remove this one"));
     }
-    if nodes[index..].iter().any(|later| has_action(later, Action::Redirect.name())) {
+    if nodes[index..].iter().any(|later| has_action(later, Action::Redirect)) {
         let message = "applications that restart before `redirect` return to the old site";
         return Err(SpannedError::at(node.place, message).hint("move this step after `redirect`"));
     }
-    if let Some(node) = Fields(node).node("timeout").or(Fields(node).node("on_failure")) {
-        return Err(no_timeout(node, RESTART_CLIENTS));
-    }
-    let nanos = Fields(node).duration("duration").map(|time| time.as_nanos().to_string());
-    Ok(Some(format!("{index}:{}", nanos.unwrap_or_default())))
+    Ok(())
 }
 
 fn no_timeout(node: &Node, action: &str) -> SpannedError {
@@ -132,7 +122,10 @@ fn read_step(fields: Fields<'_>) -> Result<Step, SpannedError> {
     let default = Step::new(action);
     let timeout = fields.duration("timeout").or(default.timeout);
     if let Some(node) = fields.node("timeout").or(fields.node("on_failure")) {
-        if matches!(action, Action::Prepare | Action::Promote | Action::Redirect) {
+        if matches!(
+            action,
+            Action::Prepare | Action::Promote | Action::Redirect | Action::RestartClients
+        ) {
             return Err(no_timeout(node, action.name()));
         }
         if timeout.is_none_or(|timeout| timeout.is_zero()) {

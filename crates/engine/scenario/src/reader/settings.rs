@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use hadr_core::engine::config::{Key, Profile, Suffix, parse_bytes};
+use hadr_migrate::aliases::standard_name;
 
 use super::metastore_store;
 use super::upstream_values::upstream_equivalent;
@@ -34,7 +35,7 @@ pub struct KeyMatch {
 
 /// Looks up a key by its current or deprecated name, with any suffix that it allows.
 pub fn find(rows: &BTreeMap<&'static str, &'static dyn Key>, name: &str) -> Option<KeyMatch> {
-    if let Some(key) = rows.get(name) {
+    if let Some(key) = rows.get(standard_name("keys", name)) {
         return Some(KeyMatch { key: *key, name: key.name().to_string() });
     }
     let dots = name.char_indices().rev().filter(|(_, c)| *c == '.').map(|(at, _)| at);

@@ -2,7 +2,6 @@
 
 use hadr_assess::ClusterAssessment;
 use hadr_check::{CheckReport, Severity};
-use hadr_import::fingerprint;
 use hadr_systems::notes::NoteKind;
 use serde_json::Value;
 
@@ -21,7 +20,7 @@ pub fn results(
 ) -> (Vec<TestResult>, Value) {
     let result = |name: &str, is_met: Option<bool>, claim: String| TestResult {
         reproduce: assessment.reproduce.clone(),
-        fingerprint: fingerprint(name),
+        fingerprint: name.to_string(),
         ..file_result(name, file, failed_property("objective/targets", is_met), &claim)
     };
     let goal = &assessment.targets;

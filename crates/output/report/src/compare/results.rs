@@ -123,8 +123,7 @@ impl CompareResults {
         let is_brief = is_by_plane || may_abridge && self.has_brief_form();
 
         let hypothetical = Hypothetical::of_assessment(assessment);
-        let mut marked = hypothetical.marked_assessment(assessment);
-        marked.statistics = hypothetical.marked_summary(&assessment.statistics);
+        let marked = hypothetical.marked_assessment(assessment);
         let mut page = if is_by_plane {
             text::systems(&marked, &inputs.designs, options)
         } else if is_brief {

@@ -44,11 +44,11 @@ pub(super) fn add_to(run: &mut Value, record: &Record) {
             "backlog_at_end": lag.backlog_at_end,
             "never_copied": lag.never_copied,
         });
-        if lag.role() == "mirrormaker" {
+        if lag.role == "mirrormaker" {
             run["mirrors"][&lag.mirror] = copy.clone();
         }
-        copy["role"] = json!(lag.role());
-        copy["unit"] = json!(lag.unit());
+        copy["role"] = json!(lag.role);
+        copy["unit"] = json!(lag.unit);
         copy["cycle_s"] = json!(seconds(lag.cycle));
         copy["stopped"] = json!(lag.is_stopped);
         copy["stalled"] = json!(lag.is_stalled);
