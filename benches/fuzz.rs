@@ -11,12 +11,12 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Instant;
 
-use hadr_campaign::finding::CaseRunner;
-use hadr_campaign::fuzz::Search;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
+use hadr_fuzz::Search;
+use hadr_fuzz::finding::CaseRunner;
 use hadr_runner::Session;
-use hadr_scenario::Vocabulary;
+use hadr_scenario::{Override, Vocabulary};
 
 #[expect(dead_code, reason = "this benchmark uses only the scenario loader")]
 #[path = "parts/cases.rs"]
@@ -48,8 +48,9 @@ fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
     };
     let mut findings = (0..).flat_map(|root| search(root).run(&pool).expect("no run panics").found);
     let found = findings.find(|found| found.plan.len() == 4).expect("base seeds are unbounded");
-    let buggy = |sets: &[String]| warm(&bugs, sets, found.seed);
-    let correct = |sets: &[String]| warm("", sets, found.seed);
+    let written = |sets: &[Override]| Vec::from_iter(sets.iter().map(Override::to_string));
+    let buggy = |sets: &[Override]| warm(&bugs, &written(sets), found.seed);
+    let correct = |sets: &[Override]| warm("", &written(sets), found.seed);
     let (bench, correct) = (CaseRunner::new(&buggy), CaseRunner::new(&correct));
     let start = Instant::now();
     let shrunk = bench.shrink(found.plan.clone(), found.violation.property, Some(&correct), &pool);

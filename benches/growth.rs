@@ -16,9 +16,9 @@ mod cases;
 use std::error::Error;
 use std::time::Instant;
 
-use hadr_campaign::cost::annual_cost;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_recovery::cost::annual_cost;
 use hadr_scenario::assumptions::price_list::PriceList;
 use plotters::prelude::*;
 

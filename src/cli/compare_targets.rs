@@ -2,9 +2,9 @@
 
 use clap::Args;
 use hadr_campaign::assessment::{ClassTargets, Confidence, Targets};
-use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::{FailureClass, Seconds};
 use hadr_report::notes::sentence;
 use hadr_systems::notes::{NoteKind, Notes};
 

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::model::Registry;
+use hadr_recovery::RecoveryModel;
 use hadr_report::run_recovery::RunRecovery;
 use hadr_report::versions::Versions;
 use hadr_runner::{Watch, Watched};

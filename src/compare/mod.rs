@@ -19,12 +19,12 @@ pub use hadr_campaign::assessment::{Assessment, ClassTargets, Confidence, Target
 pub use hadr_campaign::compare::Comparison;
 pub use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::precision::Sample;
-pub use hadr_campaign::recovery::{FailureClass, Figure, FigureKind};
 pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
 pub use hadr_campaign::summary::{CellSummary, RtoSummary, ServiceSummary, Summary};
 pub use hadr_campaign::{ByLevel, RtoLevel};
 use hadr_core::model::{Registry, System};
+pub use hadr_recovery::{FailureClass, Figure, FigureKind};
 use hadr_report::compare::results::CompareResults;
 
 use self::driver::Driver;

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::layout::{Layout, replication_links};
 use hadr_campaign::summary::{CellSummary, ExampleSeeds};
 use hadr_campaign::{Batch, Timelines};
 use hadr_check::{CheckReport, Origin};
+use hadr_recovery::layout::{Layout, replication_links};
 use hadr_report::compare::results::{CompareResults, PageInputs};
 use hadr_runner::Record;
 use hadr_scenario::{Document, Loaded, Vocabulary, load};

@@ -2,8 +2,8 @@
 
 use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::precision::{Sample, StoppingRule};
-use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::model::Registry;
+use hadr_recovery::RecoveryModel;
 use hadr_runner::Record;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use hadr_campaign::fuzz::cause::Cause;
-use hadr_campaign::{Accepted, Share};
+use hadr_fuzz::accepted::Accepted;
+use hadr_fuzz::cause::Cause;
+use hadr_fuzz::share::Share;
 use hadr_runner::{Mechanism, is_known_property};
 use hadr_scenario::FileReader;
 use hadr_systems::known_bugs;

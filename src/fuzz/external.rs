@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::shrink::Case;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{EventName, HistoryEvent, Role};
@@ -10,6 +9,7 @@ use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_external::inspection::{Inspection, inspect};
 use hadr_external::system::{BREAK_FENCING, NEW_WRITER, SERVICE};
 use hadr_faults::draw::final_supervision;
+use hadr_fuzz::shrink::Case;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::Scenario;
 

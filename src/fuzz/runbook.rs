@@ -1,11 +1,11 @@
 //! Adapts a campaign to a design that sets `runbook.fuzz`.
 
-use hadr_campaign::finding::CaseRunner;
-use hadr_campaign::fuzz::FuzzReport;
-use hadr_campaign::shrink::Case;
-use hadr_campaign::{StepCoverage, spans_of, step_coverage};
 use hadr_faults::Fault;
 use hadr_faults::draw::{FaultSpace, final_supervision};
+use hadr_fuzz::FuzzReport;
+use hadr_fuzz::finding::CaseRunner;
+use hadr_fuzz::runbook::{StepCoverage, spans_of, step_coverage};
+use hadr_fuzz::shrink::Case;
 use hadr_scenario::{RunbookList, Scenario, fuzzed_runbook};
 
 use super::target::FuzzTarget;

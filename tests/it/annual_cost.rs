@@ -1,7 +1,7 @@
 //! Checks the annual cost model against explicit sums, and its handling of invalid price files.
 
-use hadr_campaign::cost::annual_cost;
 use hadr_core::model::Registry;
+use hadr_recovery::cost::annual_cost;
 use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
@@ -169,10 +169,13 @@ fn automatic_site_failover_needs_staff() {
 
 #[test]
 fn rejects_invalid_prices() {
-    let error = PriceList::read(&PRICES.replace("mwh", "kwh")).expect_err("there is no kwh");
-    assert!(error.contains("kwh") && error.contains("line"), "{error}");
-    let error =
-        PriceList::read(&PRICES.replace("capacity_tb = 120", "capacity_tb = 0")).expect_err("none");
-    assert!(error.contains("line") && error.contains("capacity_tb = 0"), "{error}");
-    assert!(error.ends_with("expected a number from 0.001 to 1000000"), "{error}");
+    let misspelt = PRICES.replace("mwh", "kwh");
+    let error = PriceList::read(&misspelt).expect_err("there is no kwh");
+    assert!(error.claim.contains("price_per_kwh"), "{error:?}");
+    assert!(misspelt[error.place.offset..].starts_with("price_per_kwh"), "{error:?}");
+
+    let empty = PRICES.replace("capacity_tb = 120", "capacity_tb = 0");
+    let error = PriceList::read(&empty).expect_err("a server holds something");
+    assert!(empty[..error.place.offset].ends_with("capacity_tb = "), "{error:?}");
+    assert_eq!(error.claim, "expected a number from 0.001 to 1000000");
 }

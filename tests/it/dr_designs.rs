@@ -1,7 +1,7 @@
 //! Tests what is read or derived from a DR design without running it.
 
-use hadr_campaign::layout::replication_links;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::layout::replication_links;
 
 use crate::test_support::Case;
 

@@ -6,20 +6,20 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use hadr_campaign::finding::CaseRunner;
-use hadr_campaign::fuzz::{FailingRun, FuzzReport, Search};
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::draw::{FaultSpace, InjectionPoint, PlanGenerator, Rare, final_supervision};
 use hadr_faults::{End, Fault, Group, InjectionOutcome, Kind, When};
+use hadr_fuzz::finding::CaseRunner;
+use hadr_fuzz::{FailingRun, FuzzReport, Search};
 use hadr_oracle::sometimes::HEALED;
 use hadr_oracle::{Gap, Violation};
 use hadr_runner::{Session, SharedPrefix, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize::FindingFile;
 use hadr_scenario::syntax::overlay::overlay;
-use hadr_scenario::{Document, Scenario, Vocabulary, load, serialize};
+use hadr_scenario::{Document, Override, Scenario, Vocabulary, load, serialize};
 
 use crate::cases::Disk;
 use crate::test_support::Case;
@@ -246,15 +246,15 @@ fn shrinking_keeps_bug_free_design_passing() {
     let design = Design::of("hdfs-ha-busy");
     let FailingRun { seed, plan, violation, .. } =
         design.search_with_bug("HDFS-3891", 2, 512).found.remove(0);
-    let warm = |bugs: &str, sets: &[String]| {
+    let warm = |bugs: &str, sets: &[Override]| {
         let scenario = design.with(&["run.jitter=0s".to_string(), format!("plants=[{bugs}]")]);
         sets.is_empty().then(|| Session::warm(scenario, design.registry.clone(), seed).ok())?
     };
-    let buggy = |sets: &[String]| warm("'HDFS-3891'", sets);
+    let buggy = |sets: &[Override]| warm("'HDFS-3891'", sets);
     let bench = CaseRunner::new(&buggy);
     let pool = Pool::of(None);
     let shrunk = |correct| bench.shrink(plan.clone(), violation.property, correct, &pool);
-    let correct = |sets: &[String]| warm("", sets);
+    let correct = |sets: &[Override]| warm("", sets);
     let (correct, also_buggy) = (CaseRunner::new(&correct), CaseRunner::new(&buggy));
     assert_ne!(shrunk(Some(&correct)).expect("no trial panics").case.plan, plan);
     assert_eq!(shrunk(Some(&also_buggy)).expect("no trial panics").case.plan, plan);
@@ -270,11 +270,14 @@ fn topology_shrinking_preserves_placement() {
     .map(str::to_string);
     let whole = design.with(&placed);
     let mut sets = whole.shrink_candidates(&["zookeeper"].into());
-    sets.retain(|set| set.starts_with("topology"));
+    sets.retain(|set| set.is_within(&["topology"]));
     sets.retain(|set| {
-        design.with(&[&placed, std::slice::from_ref(set)].concat()).is_placed_as(&whole)
+        design.with(&[&placed[..], &[set.to_string()]].concat()).is_placed_as(&whole)
     });
-    assert_eq!(sets, [3, 4].map(|count| format!("topology.roles.zookeeper.count={count}")));
+    assert_eq!(
+        sets,
+        [3, 4].map(|count| Override::new(&["topology", "roles", "zookeeper", "count"], count))
+    );
 }
 
 #[test]
@@ -390,7 +393,13 @@ fn saved_finding_preserves_overrides() {
     let sets = ["run.horizon=7m", "config.hdfs.dfs.ha.log-roll.period=5s", "workload.1.clients=3"];
     let sets = sets.map(str::to_string);
     let finding = Finding { property: "role/calm".to_string(), ..Finding::default() };
-    let head = overlay((&design.file, &design.file), &sets, &Disk).expect("it can be read");
+    let head = overlay(
+        (&design.file, &design.file),
+        &Override::all_written(&sets),
+        &Disk,
+        &design.vocabulary,
+    )
+    .expect("it can be read");
     let page =
         FindingFile { about: "", head: &head, is_planted: false, faults: &[], finding: &finding };
     let folder = tempfile::tempdir().expect("a folder");
@@ -499,16 +508,20 @@ fn fork_from_shared_prefix_matches_standalone_run() {
 /// Fuzzing scenarios use patched profiles, while other scenarios keep the released behaviour.
 #[test]
 fn known_upstream_bugs_can_be_patched() {
-    let patches = |design: &Design, sets: &[String]| design.vocabulary.patched(&design.with(sets));
+    let patches = |design: &Design, sets: &[String]| {
+        Vec::from_iter(
+            design.vocabulary.patched(&design.with(sets)).iter().map(Override::to_string),
+        )
+    };
     let zookeeper = Design::of("zookeeper");
     assert_eq!(patches(&zookeeper, &[]), [""; 0]);
     let released = ["config.zookeeper.profile=zookeeper-3.8".to_string()];
     let without = patches(&zookeeper, &released);
-    assert_eq!(without, ["config.zookeeper.profile=\"zookeeper-3.9\""], "and nothing of HDFS");
+    assert_eq!(without, ["config.zookeeper.profile=zookeeper-3.9"], "and nothing of HDFS");
     let sets: Vec<String> = released.into_iter().chain(without).collect();
     assert_eq!(patches(&zookeeper, &sets), [""; 0]);
     let upgrading = ["override.zk2.profile=zookeeper-3.8".to_string()];
-    assert_eq!(patches(&zookeeper, &upgrading), ["override.zk2.profile=\"zookeeper-3.9\""]);
+    assert_eq!(patches(&zookeeper, &upgrading), ["override.zk2.profile=zookeeper-3.9"]);
 
     let file = format!("{}/scenarios/cases/at-rest.toml", env!("CARGO_MANIFEST_DIR"));
     let released = Design { file, ..Design::of("hdfs-ha") };

@@ -3,9 +3,9 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
-use hadr_campaign::fuzz::Search;
 use hadr_campaign::pool::Pool;
 use hadr_faults::Group;
+use hadr_fuzz::Search;
 use hadr_runner::Session;
 use hadr_scenario::{Vocabulary, serialize};
 

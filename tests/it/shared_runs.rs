@@ -4,9 +4,9 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 
 use hadr::{Simulation, SimulationBuilder};
-use hadr_campaign::recovery::RecoveryModel;
 use hadr_campaign::{Case, Evaluator};
 use hadr_core::model::Registry;
+use hadr_recovery::RecoveryModel;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::finding::CaseRunner;
-use hadr_campaign::shrink;
 use hadr_faults::Group;
+use hadr_fuzz::finding::CaseRunner;
+use hadr_fuzz::shrink;
 use hadr_runner::{Session, Watch};
-use hadr_scenario::Vocabulary;
+use hadr_scenario::{Override, Vocabulary};
 
 use crate::cli::{Folder, outcome};
 use crate::test_support::Case;
@@ -89,11 +89,14 @@ fn fuzzing_and_shrinking_respect_clusters() {
         assert!(fault_space.wiped.contains(&(Group::Process(last.to_string()), None)), "{last}");
     }
     let smaller = case.scenario.shrink_candidates(&BTreeSet::new());
-    assert!(!smaller.iter().any(|set| set.starts_with("topology.roles.zookeeper")), "{smaller:?}");
-    let loads = Vec::from_iter(smaller.iter().filter(|set| set.starts_with("workload")));
+    assert!(
+        !smaller.iter().any(|set| set.is_within(&["topology", "roles", "zookeeper"])),
+        "{smaller:?}"
+    );
+    let loads = Vec::from_iter(smaller.iter().filter(|set| set.is_within(&["workload"])));
     assert!(!loads.is_empty());
     for set in loads {
-        Case::load(DESIGN, &[set]).expect("a scenario").open(0, Default::default());
+        Case::load(DESIGN, &[set.as_str()]).expect("a scenario").open(0, Default::default());
     }
 }
 
@@ -102,13 +105,14 @@ fn fuzzing_and_shrinking_respect_clusters() {
 fn shrinking_keeps_processes_named_by_faults() {
     let cut = "fault=[{kind='cut',target='zk1',from=['zk2','zk3'],at='1s',for='1s'}]";
     let plan = Case::load("zk-leader-kill", &[cut]).expect("a scenario").scenario.faults.clone();
-    let warm = |sets: &[String]| {
-        let sets = Vec::from_iter(["fault=[]"].into_iter().chain(sets.iter().map(String::as_str)));
+    let warm = |sets: &[Override]| {
+        let sets =
+            Vec::from_iter(["fault=[]"].into_iter().chain(sets.iter().map(Override::as_str)));
         let case = Case::load("../fuzz/zookeeper", &sets).ok()?;
         Session::warm(case.scenario, case.registry, 0).ok()
     };
-    let is_runnable = |servers: u32, plan: &[_]| {
-        let sets = vec![format!("topology.roles.zookeeper={servers}")];
+    let is_runnable = |servers: i64, plan: &[_]| {
+        let sets = vec![Override::new(&["topology", "roles", "zookeeper"], servers)];
         CaseRunner::new(&warm).judge(&shrink::Case { sets, plan: plan.to_vec() }).is_some()
     };
     assert!(is_runnable(3, &plan) && is_runnable(2, &[]) && !is_runnable(2, &plan));

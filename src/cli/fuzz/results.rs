@@ -1,10 +1,10 @@
 //! Prints the results of `hadr fuzz`, writes its CI reports and chooses its exit status.
 
-use hadr_campaign::Accepted;
-use hadr_campaign::fuzz::cause::CauseGroup;
-use hadr_campaign::fuzz::{FailingRun, FuzzReport};
 use hadr_core::engine::digest::hash;
 use hadr_faults::Kind;
+use hadr_fuzz::accepted::Accepted;
+use hadr_fuzz::cause::CauseGroup;
+use hadr_fuzz::{FailingRun, FuzzReport};
 use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;

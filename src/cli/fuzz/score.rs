@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
-use hadr_campaign::fuzz::VERSION;
 use hadr_campaign::pool::Pool;
+use hadr_fuzz::VERSION;
 use hadr_report::fuzz::scores::{CampaignResult, Row, table};
 use hadr_report::fuzz::text::coincidence;
 use hadr_report::versions::model_versions;

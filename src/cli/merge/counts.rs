@@ -3,10 +3,10 @@
 //! A shard holds only counts. This version cannot repeat a batch to recover a finding's schedule,
 //! so it reports the violated properties and refers to the findings that the shards saved.
 
-use hadr_campaign::fuzz::FuzzReport;
-use hadr_campaign::fuzz::batch::BatchSummary;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_fuzz::FuzzReport;
+use hadr_fuzz::batch::BatchSummary;
 use hadr_report::ci::{TestResult, file_result};
 use hadr_report::run::json::hex;
 use hadr_scenario::syntax::plain_text::printable;

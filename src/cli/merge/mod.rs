@@ -7,8 +7,8 @@ mod records;
 use std::path::PathBuf;
 
 use clap::{Args, Parser};
-use hadr_campaign::fuzz::VERSION;
 use hadr_core::model::Registry;
+use hadr_fuzz::VERSION;
 use hadr_report::command_line::{CommandLine, unquoted};
 use hadr_report::shard::Shard;
 use hadr_report::versions::Versions;

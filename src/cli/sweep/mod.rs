@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use clap::Args;
 use hadr_campaign::compare::{Comparison, Plan};
-use hadr_campaign::recovery::{RecoveryModel, detection_delay};
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
 use hadr_oracle::Gap;
+use hadr_recovery::{RecoveryModel, detection_delay};
 use hadr_report::compare::runs_csv::{Labels, labelled_runs};
 use hadr_report::sweep::results::SweepResults;
 use hadr_report::versions::model_versions;

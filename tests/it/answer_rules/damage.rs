@@ -2,7 +2,7 @@
 //! corruption.
 
 use hadr::compare::Figure;
-use hadr_campaign::recovery::FailureClass;
+use hadr_recovery::FailureClass;
 
 use super::backups::{DATA, DAY, HOUR, backup, phases};
 use super::designs::Layout::{SingleSite, Warm};

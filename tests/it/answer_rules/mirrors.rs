@@ -1,8 +1,8 @@
 //! Checks which continuous replication counts as a copy.
 
-use hadr_campaign::cost::annual_cost;
-use hadr_campaign::layout::replication_links;
-use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel};
+use hadr_recovery::cost::annual_cost;
+use hadr_recovery::layout::replication_links;
+use hadr_recovery::{Estimate, Figure, RecoveryModel};
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;

@@ -8,7 +8,7 @@ use hadr_scenario::definition::format::KINDS;
 use hadr_scenario::definition::schema::schema;
 use hadr_scenario::reader::bounds::MEASURES;
 use hadr_scenario::syntax::overlay::overlay;
-use hadr_scenario::{Diagnostic, Document, Scenario, Vocabulary, load, serialize};
+use hadr_scenario::{Diagnostic, Document, Override, Scenario, Vocabulary, load, serialize};
 use serde_json::{Value, json};
 
 use super::Files;
@@ -132,7 +132,7 @@ fn rejects_both_spellings_in_one_table() {
     assert_eq!(error.claim, "both \"outage_threshold\" and its old name \"noticeable\" are set");
     assert_eq!(error.line, 3);
     let error = PriceList::read(&format!("{PRICES}mwh = 1\n")).unwrap_err();
-    assert!(error.ends_with("`price_per_mwh`: `mwh` is its old name; remove `mwh`"), "{error}");
+    assert_eq!(error.claim, "both \"price_per_mwh\" and its old name \"mwh\" are set");
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn errors_use_standard_names() {
         let error = read("include = 'old.toml'", &[set]).unwrap_err().to_string();
         assert!(error.contains(name), "{error}");
     }
-    let error = PriceList::read(&format!("{PRICES}x = 1\n")).unwrap_err();
+    let error = PriceList::read(&format!("{PRICES}x = 1\n")).unwrap_err().claim;
     assert!(error.ends_with("of `price_per_mwh`, `overhead_percent`, `g_co2_per_kwh`"), "{error}");
 }
 
@@ -158,16 +158,18 @@ fn errors_use_standard_names() {
 fn written_files_use_new_names_and_hashed_lists_keep_old_ones() {
     let [old, _] = spellings(TEMPLATE);
     let faults = read(&old, &[]).unwrap().faults;
-    let (list, tables) =
-        (serialize::list(&faults, &vocabulary()), serialize::tables(&faults, &vocabulary()));
+    let (_, list) = serialize::as_override(&faults, &vocabulary()).hashed();
+    let tables = serialize::tables(&faults, &vocabulary());
     for line in
         TEMPLATE.lines().skip_while(|line| *line != "[[fault]]").filter(|line| line.contains('|'))
     {
         let [old, new] = spellings(line);
         assert!(list.contains(&old) && tables.contains(&new), "{line}");
     }
-    let sets = ["run.noticeable=7s".to_string()];
-    let head = overlay(("old.toml", "old.toml"), &sets, &Files::of(&[("old.toml", &old)])).unwrap();
+    let sets = [Override::written("run.noticeable=7s")];
+    let head =
+        overlay(("old.toml", "old.toml"), &sets, &Files::of(&[("old.toml", &old)]), &vocabulary())
+            .unwrap();
     assert_eq!(head, "include = \"old.toml\"\nrun.outage_threshold = \"7s\"\n");
     assert_eq!(read(&(head + &tables), &[]).unwrap().faults, faults);
 }

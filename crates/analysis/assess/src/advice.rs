@@ -7,8 +7,8 @@
 use std::ops::Range;
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::recovery::{FigureKind, Seconds};
 use hadr_check::{CheckReport, Severity};
+use hadr_recovery::{FigureKind, Seconds};
 
 use super::causes::{MissingSpare, causes, missing_spare};
 use super::changes::{Change, candidates, without_overridden};

@@ -3,8 +3,8 @@
 
 use std::cmp::Reverse;
 
-use hadr_campaign::recovery::FailureClass;
 use hadr_check::{CheckReport, Design};
+use hadr_recovery::FailureClass;
 use hadr_systems::causes::Harm::{self, Any, Loss, Outage};
 use hadr_systems::graph::role_label;
 

@@ -1,6 +1,6 @@
 //! Summarises the degradation under one failure.
 
-use hadr_campaign::recovery::Seconds;
+use hadr_recovery::Seconds;
 use hadr_runner::Record;
 use serde::Serialize;
 

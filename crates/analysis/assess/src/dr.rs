@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_campaign::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::design::{
@@ -13,6 +12,7 @@ use hadr_plan::design::{
     Systems, Timeouts,
 };
 use hadr_plan::estate::Configuration;
+use hadr_recovery::{FailureClass, RecoveryModel};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Request, Scenario};

@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::recovery::RecoveryModel;
 use hadr_campaign::{Case, Evaluator, always_needs_operator};
+use hadr_recovery::RecoveryModel;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 use hadr_systems::notes::Notes;

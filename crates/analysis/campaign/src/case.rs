@@ -9,8 +9,8 @@ use hadr_runner::{Prefix, Record, Sequel};
 use hadr_scenario::Scenario;
 
 use crate::evaluator::Evaluator;
-use crate::recovery::{RecoveryModel, Verification};
 use crate::rto_level::{ByLevel, RtoLevel};
+use hadr_recovery::{RecoveryModel, Verification};
 
 /// What the [evaluator](crate::evaluator::Evaluator) runs, and what figures are computed from.
 pub struct Case {

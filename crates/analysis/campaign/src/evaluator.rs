@@ -17,8 +17,8 @@ use hadr_scenario::Scenario;
 use crate::case::{Backlog, Case};
 use crate::compare::{Comparison, Plan, compare};
 use crate::pool::{Panicked, Pool};
-use crate::recovery::AUTOMATIC;
 use crate::shard::ShardIndex;
+use hadr_recovery::AUTOMATIC;
 
 /// Short runs consist mostly of transitions, in which nothing is omitted. The horizon would be a
 /// poor criterion, because results must not depend on it.

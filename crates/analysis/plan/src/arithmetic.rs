@@ -3,9 +3,10 @@
 //! No figure here may exceed what the simulation with the shared recovery arithmetic reports, or
 //! the search would prune a plan that works.
 
-use hadr_campaign::recovery::FailureClass;
-use hadr_campaign::{STREAM_LAG, seconds, transfer_time, whole};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::FailureClass;
+use hadr_recovery::stores::STREAM_LAG;
+use hadr_recovery::volumes::{seconds, transfer_time, whole};
 
 use crate::Disaster;
 use crate::choice::{Choice, Resumption};

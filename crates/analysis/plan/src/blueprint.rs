@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::recovery::{FailureClass, Seconds};
+use hadr_recovery::{FailureClass, Seconds};
 
 use crate::arithmetic::COPY_INTERVALS;
 use crate::cost::{Usage, data_server_count};

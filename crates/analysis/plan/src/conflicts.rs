@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use hadr_campaign::recovery::{FailureClass, Seconds};
-use hadr_campaign::seconds;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::seconds;
+use hadr_recovery::{FailureClass, Seconds};
 
 use crate::Protection;
 use crate::arithmetic::{BACKUP_INTERVALS, Deployment, LONG_ISOLATION, Variant};
@@ -358,7 +358,7 @@ fn computed_cause(estate: &Estate, members: &[Member]) -> Cause {
     if are_all(Measure::Rto, Logical) {
         let data_tb = members.iter().map(|(at, ..)| estate.applications[*at].data_tb).sum();
         let gbit_s = estate.restore_gbit_s();
-        let restore_s = Seconds(hadr_campaign::transfer_time(data_tb, gbit_s));
+        let restore_s = Seconds(hadr_recovery::volumes::transfer_time(data_tb, gbit_s));
         let manual = crate::arithmetic::LOGICAL_RESPONSE + estate.restore_steps();
         let least = seconds(restore_s.0.saturating_add(manual));
         let is_enough =

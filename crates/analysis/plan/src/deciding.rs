@@ -3,7 +3,7 @@
 //! Nothing here is simulated. Targets apply to a high percentile, so the operators take twice their
 //! medians.
 
-use hadr_campaign::seconds;
+use hadr_recovery::volumes::seconds;
 
 use crate::arithmetic::{Deployment, from_seconds};
 use crate::choice::{Candidate, Choice};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::recovery::Seconds;
-use hadr_campaign::whole;
+use hadr_recovery::Seconds;
+use hadr_recovery::volumes::whole;
 use hadr_systems::notes::{Note, NoteKind};
 
 use crate::arithmetic::Deployment;

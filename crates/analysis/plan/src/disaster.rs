@@ -1,6 +1,6 @@
 //! The disasters under which an application's design is tested.
 
-use hadr_campaign::recovery::FailureClass;
+use hadr_recovery::FailureClass;
 use serde::{Serialize, Serializer};
 
 use crate::design::{Shape, System};

@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::transfer_time;
 
 use crate::Disaster;
 use crate::arithmetic::{

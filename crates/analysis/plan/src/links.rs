@@ -1,6 +1,6 @@
 //! The line rates that can be bought, and their prices.
 
-use hadr_campaign::whole;
+use hadr_recovery::volumes::whole;
 
 use crate::arithmetic::Deployment;
 use crate::choice::Choice;

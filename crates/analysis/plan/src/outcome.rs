@@ -1,10 +1,11 @@
 //! The result of planning. It is serialised as `hadr.plan/1`, which docs/reference/output.md
 //! describes.
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
-use hadr_campaign::cost::CostParts;
-use hadr_campaign::recovery::{FailureClass, Figure, Seconds};
-use hadr_campaign::{Basis, Grade};
+use hadr_recovery::basis::Basis;
+use hadr_recovery::cost::CostParts;
+use hadr_recovery::{FailureClass, Figure, Seconds};
 use hadr_systems::notes::Notes;
 use serde::Serialize;
 

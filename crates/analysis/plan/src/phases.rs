@@ -1,7 +1,8 @@
 //! Adds the plan's own phases to an RTO or RPO that was simulated for one application.
 
-use hadr_campaign::recovery::{LabelledPhase, Seconds};
-use hadr_campaign::{Basis, CellFigures, basis_of, is_restore};
+use hadr_campaign::CellFigures;
+use hadr_recovery::basis::{Basis, basis_of, is_restore};
+use hadr_recovery::{LabelledPhase, Seconds};
 
 use crate::estate::{Measure, Target};
 use crate::finalist::{Added, Computed, Part};

@@ -1,8 +1,9 @@
 //! What can still go wrong in a plan that meets its targets.
 
-use hadr_campaign::recovery::{FailureClass, Seconds};
-use hadr_campaign::{Basis, Grade};
+use hadr_campaign::Grade;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::basis::Basis;
+use hadr_recovery::{FailureClass, Seconds};
 
 use crate::arithmetic::FIRST_COPY;
 use crate::describe::Answer;

@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use hadr_campaign::assessment::{Confidence, Targets};
 use hadr_campaign::pool::Panicked;
-use hadr_campaign::recovery::RecoveryModel;
 use hadr_campaign::{Case, CellFigures, CellRuns, Evaluator};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
+use hadr_recovery::RecoveryModel;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 use hadr_systems::notes::{Note, NoteKind, Notes};
 

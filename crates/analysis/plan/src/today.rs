@@ -1,8 +1,7 @@
 //! Judges the protection that exists today, by the same arithmetic and runs as a plan.
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::recovery::Figure;
-use hadr_campaign::recovery::Seconds;
+use hadr_recovery::{Figure, Seconds};
 
 use crate::PlanError;
 use crate::choice::{Candidate, Choice};

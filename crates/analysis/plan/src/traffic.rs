@@ -1,7 +1,7 @@
 //! The one account of what crosses each link. It sizes the links, and limits every transfer.
 
-use hadr_campaign::{seconds, transfer_time};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::{seconds, transfer_time};
 
 use crate::arithmetic::{Deployment, from_seconds};
 use crate::design::{System, Systems};

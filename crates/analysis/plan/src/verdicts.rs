@@ -4,9 +4,9 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict, Targets};
-use hadr_campaign::recovery::{Figure, Seconds};
 use hadr_campaign::{CellFigures, Grade, next_run_count};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::{Figure, Seconds};
 
 use crate::arithmetic::Deployment;
 use crate::choice::Candidate;

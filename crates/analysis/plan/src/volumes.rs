@@ -1,7 +1,7 @@
 //! What an application's scenario knows of the plan's volumes, bandwidths and backups.
 
-use hadr_campaign::transfer_time;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::transfer_time;
 
 use crate::arithmetic::{Deployment, Queue, Restore, Source};
 use crate::choice::Resumption;

@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 
 use hadr_campaign::assessment::ClassTargets;
-use hadr_campaign::recovery::{FailureClass, Seconds};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::{FailureClass, Seconds};
 
 use crate::Protection;
 use crate::choice::Candidate;

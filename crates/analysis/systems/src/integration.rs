@@ -1,10 +1,10 @@
 //! Describes what hadr's commands know about a built-in system, beyond its model.
 
-use hadr_campaign::Facts;
 use hadr_check::{Design, Family, Finding, Goal, SoleServer};
 use hadr_core::model::existing_data::DataAudit;
 use hadr_core::model::{Placed, Population, Registry, System};
 use hadr_import::Importer;
+use hadr_recovery::facts::Facts;
 use hadr_runner::pending::Rule;
 use hadr_scenario::Scenario;
 use hadr_status::View;

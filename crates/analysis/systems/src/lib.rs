@@ -49,9 +49,9 @@ mod workloads;
 mod yarn;
 mod zookeeper;
 
-use hadr_campaign::{BuiltinFacts, Facts};
 use hadr_core::model::System;
 use hadr_import::Importer;
+use hadr_recovery::facts::{BuiltinFacts, Facts};
 use hadr_runner::pending::{Rule, Rules};
 
 use crate::integration::{Integration, RoleInfo, Service};

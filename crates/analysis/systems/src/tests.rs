@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::Services;
 use hadr_core::model::{ServiceSpec, System};
+use hadr_recovery::facts::Services;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 
 use crate::integration::Integration;

@@ -1,6 +1,6 @@
 //! The computed phases of a single run, for the text and JSON output of `hadr run`.
 
-use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel, Seconds};
+use hadr_recovery::{Estimate, Figure, RecoveryModel, Seconds};
 use hadr_runner::Record;
 use hadr_text::paragraph;
 use serde::Serialize;

@@ -15,8 +15,8 @@ use hadr_runner::Record;
 
 use super::bad_year::p95_annual_downtime;
 use crate::compare::{Cell, counted_runs};
-use crate::recovery::RecoveryModel;
-use crate::year::{YEAR, annual_rate, available_ppm, float, span};
+use hadr_recovery::RecoveryModel;
+use hadr_recovery::year::{YEAR, annual_rate, available_ppm, float, span};
 
 /// The annual figures of one service of one design.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,10 +5,10 @@ use serde::Serialize;
 
 use super::evaluate::{Inputs, Study};
 use super::{Assessment, CellAssessment};
-use crate::pricing::object_storage_per_tb;
-use crate::recovery::FailureClass;
-use crate::volumes::seconds;
-use crate::year::annual_rate;
+use hadr_recovery::FailureClass;
+use hadr_recovery::pricing::object_storage_per_tb;
+use hadr_recovery::volumes::seconds;
+use hadr_recovery::year::annual_rate;
 
 /// One input of the assessment.
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -13,9 +13,9 @@ use super::figures::{CellFigures, p95};
 use super::{Headline, Impact, Samples, Targets};
 use crate::case::Case;
 use crate::compare::Cell;
-use crate::recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
-use crate::volumes::{seconds, times};
-use crate::year::{annual_rate, float};
+use hadr_recovery::volumes::{seconds, times};
+use hadr_recovery::year::{annual_rate, float};
+use hadr_recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
 
 /// Whether a cell has figures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 
-use crate::year::float;
+use hadr_recovery::year::float;
 
 /// In what share of the runs a target must hold, and how sure that must be.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -65,7 +65,7 @@ impl Confidence {
 
     /// The most misses with which a sample of `runs` still has the required share.
     pub(super) fn misses_allowed(self, runs: usize) -> usize {
-        let ppm = crate::volumes::whole(self.miss_rate() * 1e6);
+        let ppm = hadr_recovery::volumes::whole(self.miss_rate() * 1e6);
         usize::try_from(runs as u64 * ppm / 1_000_000).unwrap_or(runs)
     }
 

@@ -10,11 +10,11 @@ use serde::Serialize;
 use super::{
     CellAssessment, CellStatus, Confidence, DesignHeadline, SplitBrainRisk, Totals, Year, tier,
 };
-use crate::cost::{AnnualCost, CostParts};
-use crate::recovery::{FailureClass, Figure, Seconds};
 use crate::rto_level::ByLevel;
-use crate::volumes::{Volumes, times, whole};
-use crate::year::{YEAR, available_ppm, float};
+use hadr_recovery::cost::{AnnualCost, CostParts};
+use hadr_recovery::volumes::{Volumes, times, whole};
+use hadr_recovery::year::{YEAR, available_ppm, float};
+use hadr_recovery::{FailureClass, Figure, Seconds};
 
 /// Three times the default time to rebuild a site.
 const UNPROTECTED_MAX: Seconds = Seconds(SimDuration::from_secs(90 * 86_400));

@@ -10,11 +10,11 @@ use super::downtime::any_service_down;
 use super::impact::further_interruptions;
 use crate::case::Case;
 use crate::compare::counted_runs;
-use crate::recovery::basis::with_operator_phases;
-use crate::recovery::{
+use crate::rto_level::RtoLevel;
+use hadr_recovery::basis::with_operator_phases;
+use hadr_recovery::{
     Estimate, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, measure_with, resolution,
 };
-use crate::rto_level::RtoLevel;
 
 /// A job takes so long that it could hide an outage of 40 s. Submissions need the same
 /// ResourceManager and are probed far more often, so they give the bound unless a worker failed.

@@ -20,12 +20,12 @@ use super::{
 };
 use crate::case::Case;
 use crate::compare::{Cell, Comparison};
-use crate::cost::{data_sites, itemized_cost};
 use crate::evaluator::Evaluator;
 use crate::pool::Panicked;
-use crate::recovery::RecoveryModel;
 use crate::summary::Summary;
-use crate::volumes::Volumes;
+use hadr_recovery::RecoveryModel;
+use hadr_recovery::cost::{data_sites, itemized_cost};
+use hadr_recovery::volumes::Volumes;
 
 /// A finished comparison and what it was made from.
 pub struct Study<'a> {

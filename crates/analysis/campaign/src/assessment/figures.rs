@@ -15,9 +15,9 @@ use super::{Headline, Impact, Sample, Samples, ServiceFigures, Targets, split_br
 use crate::case::Case;
 use crate::compare::counted_runs;
 use crate::grade::Grade;
-use crate::recovery::basis::is_repair;
-use crate::recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution};
 use crate::rto_level::{ByLevel, RtoLevel};
+use hadr_recovery::basis::is_repair;
+use hadr_recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, resolution};
 
 /// The results of one design under one disaster.
 #[derive(Clone)]

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Confidence, Sample, Samples, Threshold};
-use crate::recovery::{Figure, Seconds};
+use hadr_recovery::{Figure, Seconds};
 
 /// An RTO or RPO over the runs of one cell.
 #[derive(Clone, Debug, Serialize)]

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hadr_measure::service_level::{Degradation, ServiceLevel};
 use serde::{Serialize, Serializer};
 
-use crate::recovery::Seconds;
+use hadr_recovery::Seconds;
 
 /// One service over the runs of one cell.
 #[derive(Clone, Debug, Default, Serialize)]

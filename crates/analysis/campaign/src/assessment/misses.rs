@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::{Assessment, CellAssessment, DesignAssessment, Sample, TargetVerdict, Targets};
-use crate::recovery::{FailureClass, Figure, FigureKind, Seconds};
-use crate::volumes::{seconds, whole};
+use hadr_recovery::volumes::{seconds, whole};
+use hadr_recovery::{FailureClass, Figure, FigureKind, Seconds};
 
 /// What a design costs and misses.
 #[derive(Clone, Debug, Serialize)]

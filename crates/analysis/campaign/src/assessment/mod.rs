@@ -49,8 +49,8 @@ pub use self::tier::TierScale;
 pub use self::totals::{SplitBrainCause, Totals, TotalsScope};
 pub use self::trade_off::{Change, CostStep};
 pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
-use crate::recovery::FailureClass;
 use crate::summary::Summary;
+use hadr_recovery::FailureClass;
 
 /// The result of a comparison.
 #[derive(Clone, Debug, Serialize)]

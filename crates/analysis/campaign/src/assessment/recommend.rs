@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 
 use super::{Assessment, DesignVerdict, TargetVerdict};
-use crate::recovery::basis::PhaseKind;
-use crate::recovery::{FailureClass, Figure};
+use hadr_recovery::basis::PhaseKind;
+use hadr_recovery::{FailureClass, Figure};
 
 /// The recommendation.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -7,8 +7,8 @@ use serde::Serialize;
 
 use super::Assessment;
 use super::evaluate::Inputs;
-use crate::recovery::{FailureClass, RecoveryModel};
-use crate::volumes::{Volumes, times};
+use hadr_recovery::volumes::{Volumes, times};
+use hadr_recovery::{FailureClass, RecoveryModel};
 
 /// The smallest change in an assumption that changes the answer.
 #[derive(Clone, Debug, Serialize)]
@@ -82,7 +82,7 @@ const ASSUMPTIONS: [(&str, Scale); 24] = [
     }),
     ("object-storage-price", |Inputs { prices, .. }, by| {
         prices.standby.object_storage_per_tb =
-            Some(by * crate::pricing::object_storage_per_tb(prices));
+            Some(by * hadr_recovery::pricing::object_storage_per_tb(prices));
     }),
     ("energy-price", |all, by| all.prices.energy.price_per_mwh *= by),
 ];

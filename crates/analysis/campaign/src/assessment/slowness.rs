@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::{Record, ServiceRecord};
 
-use crate::recovery::Seconds;
+use hadr_recovery::Seconds;
 
 /// Each client must have been served at least this often since the fault.
 const RESPONSES_MIN: u64 = 4;

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::compare::counted_runs;
 use crate::grade::Grade;
-use crate::recovery::{FailureClass, RecoveryModel, switched_at};
+use hadr_recovery::{FailureClass, RecoveryModel, switched_at};
 
 /// What prevents a split brain from harming clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

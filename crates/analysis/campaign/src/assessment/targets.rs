@@ -4,8 +4,8 @@ use hadr_core::engine::time::SimDuration;
 use serde::{Serialize, Serializer};
 
 use super::Confidence;
-use crate::recovery::{FailureClass, Seconds};
 use crate::rto_level::RtoLevel;
+use hadr_recovery::{FailureClass, Seconds};
 
 /// What a design must achieve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]

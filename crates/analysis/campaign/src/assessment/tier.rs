@@ -7,7 +7,7 @@ use hadr_core::engine::time::SimDuration;
 use serde::Serialize;
 
 use super::ClassFigures;
-use crate::recovery::{Figure, Seconds};
+use hadr_recovery::{Figure, Seconds};
 
 #[derive(Clone, Copy, Debug, Serialize)]
 struct Limits {

@@ -14,7 +14,7 @@ use super::annual::{RatedCell, margin_of_sum};
 use super::downtime::{any_service_down, mean};
 use crate::compare::{Cell, counted_runs};
 use crate::grade::Grade;
-use crate::year::{YEAR, annual_rate, float, span};
+use hadr_recovery::year::{YEAR, annual_rate, float, span};
 
 /// A design's expected annual figures, over the services that all designs offer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::DesignAssessment;
-use crate::recovery::{FailureClass, Figure, FigureKind};
+use hadr_recovery::{FailureClass, Figure, FigureKind};
 
 /// A design, compared with the last cheaper one that gained something.
 #[derive(Clone, Debug, Serialize)]

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hadr_scenario::Scenario;
 
 use super::{Assessment, recommend};
-use crate::facts::{by_rank, rows};
+use hadr_recovery::facts::{by_rank, rows};
 
 fn services(design: &Scenario) -> BTreeSet<&str> {
     design.loads.iter().map(|load| load.service.as_str()).collect()

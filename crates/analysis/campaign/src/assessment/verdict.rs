@@ -9,7 +9,7 @@ use hadr_runner::record::{Record, ServiceRecord};
 use serde::Serialize;
 
 use super::{Confidence, Targets};
-use crate::recovery::{Estimate, FailureClass, Figure, FigureKind, Seconds};
+use hadr_recovery::{Estimate, FailureClass, Figure, FigureKind, Seconds};
 
 /// Whether a target is met. The verdict on several targets is the greatest of theirs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]

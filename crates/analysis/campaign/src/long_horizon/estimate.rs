@@ -12,7 +12,7 @@ pub use hadr_measure::mean::Mean;
 use super::episode::Exposure;
 use super::splitting::{CERTAIN, Stratum};
 use super::{Cost, EpisodeRun, Replication};
-use crate::year::{YEAR, available_ppm, float, span};
+use hadr_recovery::year::{YEAR, available_ppm, float, span};
 
 /// The expected annual figures of a design.
 #[derive(Clone, Debug)]

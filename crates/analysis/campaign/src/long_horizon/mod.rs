@@ -18,8 +18,8 @@ use hadr_scenario::Scenario;
 
 use self::episode::{Episode, Exposure};
 use self::splitting::{Stratum, split};
-use super::year::YEAR;
 use crate::grade::Grade;
+use hadr_recovery::year::YEAR;
 
 /// The most episodes simulated per stratum and replication.
 const SAMPLE_MAX: u64 = 8;

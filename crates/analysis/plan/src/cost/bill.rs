@@ -1,7 +1,7 @@
 //! Itemizes the cost of one plan, and says how much of it is new.
 
-use hadr_campaign::cost::CostParts;
-use hadr_campaign::whole;
+use hadr_recovery::cost::CostParts;
+use hadr_recovery::volumes::whole;
 
 use super::servers::{Duty, Fleet, Pool, Usage, production, remote};
 use super::shared::{self, SharedCost};

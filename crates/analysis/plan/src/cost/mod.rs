@@ -6,8 +6,9 @@ mod overhead;
 mod servers;
 mod shared;
 
-use hadr_campaign::cost::CostParts;
-use hadr_campaign::{backup_size_tb, object_storage_per_tb};
+use hadr_recovery::backup_volumes::backup_size_tb;
+use hadr_recovery::cost::CostParts;
+use hadr_recovery::pricing::object_storage_per_tb;
 
 pub(crate) use self::bill::{ApplicationBill, Bill};
 pub(crate) use self::overhead::Costs;
@@ -55,5 +56,5 @@ pub(crate) fn storage_cost(deployment: &Deployment<'_>) -> u64 {
     let stores = (0..estate.sites.len()).filter(|_| deployment.cluster().is_in_object_store);
     let files = stores.filter(has_store).map(|site| application.data_tb * price(site));
     // Rounding down keeps several tenants from costing more than one application with their data.
-    hadr_campaign::whole((backups.chain(files).sum::<f64>() + 1e-6).floor())
+    hadr_recovery::volumes::whole((backups.chain(files).sum::<f64>() + 1e-6).floor())
 }

@@ -2,8 +2,8 @@
 //!
 //! The cost never falls if a tenant needs more. The search relies on that for its bounds.
 
-use hadr_campaign::cost::CostParts;
-use hadr_campaign::whole;
+use hadr_recovery::cost::CostParts;
+use hadr_recovery::volumes::whole;
 use hadr_scenario::assumptions::price_list::{PriceList, Server};
 
 use super::Costs;

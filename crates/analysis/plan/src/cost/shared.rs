@@ -1,7 +1,7 @@
 //! The sites and the staff, which all applications share.
 
-use hadr_campaign::cost::CostParts;
-use hadr_campaign::whole;
+use hadr_recovery::cost::CostParts;
+use hadr_recovery::volumes::whole;
 
 use crate::estate::{Estate, SiteKind};
 use crate::outcome::SharedKind;

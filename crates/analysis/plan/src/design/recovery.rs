@@ -1,7 +1,7 @@
 //! The fields of a design's scenario that affect its recovery arithmetic, but none of its runs.
 
-use hadr_campaign::whole;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::whole;
 use toml_edit::{DocumentMut, InlineTable, Table, Value, value};
 
 use super::duration_text;

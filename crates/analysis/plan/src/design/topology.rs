@@ -1,6 +1,6 @@
 //! The sites of a design, and the placement of its daemons.
 
-use hadr_campaign::whole;
+use hadr_recovery::volumes::whole;
 use toml_edit::{ArrayOfTables, InlineTable, Item, Table, Value, value};
 
 use super::layout::{explained_table, insert_explained, one_per_line, parent_table, remarked};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use hadr_campaign::assessment::ClassTargets;
-use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::FailureClass;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 

@@ -158,7 +158,7 @@ pub(super) fn duration(node: &Node) -> Read<SimDuration> {
 pub(super) fn distance_km(node: &Node) -> Read<u64> {
     let what = "a distance of up to 20,000 km with its unit, such as \"600 km\"";
     let km = quantity(node, units::distance_km, 0.0..=20_000.0, what)?;
-    Ok(hadr_campaign::whole(km.ceil()))
+    Ok(hadr_recovery::volumes::whole(km.ceil()))
 }
 
 pub(super) fn rate_gbit_s(node: &Node) -> Read<f64> {

@@ -222,11 +222,11 @@ impl Estate {
     }
 
     pub(crate) fn restore_gbit_s(&self) -> f64 {
-        self.prices.data.restore_gbit_s.unwrap_or(hadr_campaign::RESTORE_GBIT_S)
+        self.prices.data.restore_gbit_s.unwrap_or(hadr_recovery::volumes::RESTORE_GBIT_S)
     }
 
     pub(crate) fn copy_gbit_s(&self) -> f64 {
-        self.prices.data.copy_gbit_s.unwrap_or(hadr_campaign::COPY_GBIT_S)
+        self.prices.data.copy_gbit_s.unwrap_or(hadr_recovery::volumes::COPY_GBIT_S)
     }
 
     pub(crate) fn deleted_percent(&self) -> f64 {

@@ -1,8 +1,8 @@
 //! The targets of one application.
 
 use hadr_campaign::assessment::ClassTargets;
-use hadr_campaign::recovery::FailureClass;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::FailureClass;
 use serde::Serialize;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -1,8 +1,8 @@
 //! What each usable choice of one application takes of the shared links, restore bandwidth and
 //! servers.
 
-use hadr_campaign::seconds;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::seconds;
 
 use crate::arithmetic::{Deployment, Queue, Restore, Route, Transfer};
 use crate::choice::Choice;

@@ -7,8 +7,8 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use hadr_campaign::{transfer_time, whole};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::volumes::{transfer_time, whole};
 
 use super::needs::{LinkNeed, Need};
 use crate::arithmetic::Queue;

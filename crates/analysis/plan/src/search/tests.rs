@@ -1,8 +1,8 @@
 //! Checks the search on generated estates, against an enumeration and against rules of arithmetic.
 
-use hadr_campaign::recovery::FailureClass;
-use hadr_campaign::seconds;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::FailureClass;
+use hadr_recovery::volumes::seconds;
 use proptest::prelude::*;
 use proptest::sample::select;
 

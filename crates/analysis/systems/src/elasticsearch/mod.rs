@@ -6,9 +6,9 @@ mod simplifications;
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, Report, View};

@@ -2,9 +2,9 @@
 
 pub(crate) mod rules;
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
 use hadr_status::View;
 
 use crate::causes::{Cause, Harm};

@@ -1,12 +1,12 @@
 //! Ties external programs to hadr's commands.
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::engine::SimDuration;
 use hadr_core::history::EventName;
 use hadr_core::model::Placed;
 use hadr_core::model::programs::EXTERNAL_ROLE;
 use hadr_external::keys::{FENCING_TOKEN, MAX_OVERLAP, PERIODIC};
 use hadr_external::system::{NEW_WRITER, SERVICE, SYSTEM, WRITE_APPLIED, WRITE_REJECTED};
+use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::Scenario;
 use hadr_status::View;
 

@@ -5,9 +5,11 @@ mod rollout;
 mod rules;
 mod simplifications;
 
-use hadr_campaign::{Facts, Finder, Group, HDFS, Mirroring, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::layout::streams::Mirroring;
+use hadr_recovery::stores::{Finder, Group, HDFS, Store};
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 

@@ -1,8 +1,9 @@
 //! Finds the clusters that hold a copy of an HDFS cluster, and the links that fill them.
 
-use hadr_campaign::{Finder, Group, HDFS, Link, Links, Mode, Snapshots, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::layout::links::{Links, Mode, group};
+use hadr_recovery::stores::{Finder, Group, HDFS, Link, Snapshots, Store};
 use hadr_scenario::model::ProcessSpec;
 
 use super::distcp::{is_filtered_out, keeps_partial_files, with_open_files};

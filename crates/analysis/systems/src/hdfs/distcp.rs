@@ -1,9 +1,9 @@
 //! Which data a DistCp job copies, and how long open files keep it waiting.
 
-use hadr_campaign::{Finder, Schedule};
 use hadr_core::engine::config::Value;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
+use hadr_recovery::stores::{Finder, Schedule};
 use hadr_scenario::model::ProcessSpec;
 
 const STREAM: &str = "hdfs-stream";

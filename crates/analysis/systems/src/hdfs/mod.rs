@@ -13,11 +13,13 @@ mod simplifications;
 mod tunings;
 pub(crate) mod workloads;
 
-use hadr_campaign::{Facts, Finder, ForcedCommand, Group, Services, Store};
 use hadr_check::{Design, Origin};
 use hadr_core::model::Placed;
 use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
 use hadr_hdfs::router::options::has_local_store;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::forced_start::ForcedCommand;
+use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};

@@ -4,11 +4,12 @@ mod rollout;
 mod rules;
 mod simplifications;
 
-use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_check::{Design, Origin};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_hms::service_keys::{ACTIVE_PASSIVE, DISCOVERY};
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_status::View;
 
 use crate::causes::{Cause, Harm};

@@ -5,9 +5,11 @@ pub(crate) mod rollout;
 pub(crate) mod rules;
 mod simplifications;
 
-use hadr_campaign::{DATABASE, Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::layout::links::{Links, Mode, group};
+use hadr_recovery::stores::{DATABASE, Finder, Group, Link, Store};
 use hadr_status::{Access, Report, View};
 
 use crate::causes::{Cause, Harm};

@@ -4,9 +4,10 @@ mod rollout;
 pub(crate) mod rules;
 mod simplifications;
 
-use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_status::{Report, View};
 
 use crate::causes::{Cause, Harm};

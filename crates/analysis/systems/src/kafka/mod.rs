@@ -7,11 +7,14 @@ mod simplifications;
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::{Facts, Finder, ForcedCommand, Group, Mirroring, Services, Store};
 use hadr_check::Design;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_kafka::client_keys::{ACKS, Acks};
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::forced_start::ForcedCommand;
+use hadr_recovery::layout::streams::Mirroring;
+use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 

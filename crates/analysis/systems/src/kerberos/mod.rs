@@ -4,10 +4,10 @@ mod consequences;
 pub(crate) mod rollout;
 mod rules;
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_hdfs::keys::security::AUTHENTICATION;
 use hadr_hms::service_keys::{METASTORE_SASL, SERVER2_AUTHENTICATION};
+use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::Scenario;
 use hadr_status::View;
 

@@ -4,9 +4,9 @@ mod consequences;
 mod rules;
 mod simplifications;
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::View;
 

@@ -3,10 +3,12 @@
 mod consequences;
 mod simplifications;
 
-use hadr_campaign::{Facts, Finder, Group, Link, Links, Mode, Services, Store, group};
 use hadr_core::engine::config::Unit;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::layout::links::{Links, Mode, group};
+use hadr_recovery::stores::{Finder, Group, Link, Store};
 use hadr_status::{Access, View};
 use petgraph::graph::NodeIndex;
 

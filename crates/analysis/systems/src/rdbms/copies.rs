@@ -1,7 +1,7 @@
 //! Finds the replication between database servers, and to their backups.
 
-use hadr_campaign::{Links, Mode, group};
 use hadr_core::engine::config::Unit;
+use hadr_recovery::layout::links::{Links, Mode, group};
 use hadr_scenario::model::ProcessSpec;
 
 const LABEL: &str = "Database";

@@ -5,10 +5,11 @@ pub(crate) mod rules;
 mod scripts;
 mod simplifications;
 
-use hadr_campaign::{Facts, ForcedCommand};
 use hadr_check::Finding;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::Facts;
+use hadr_recovery::forced_start::ForcedCommand;
 use hadr_scenario::Scenario;
 use hadr_status::{Report, View};
 use petgraph::graph::NodeIndex;

@@ -5,9 +5,10 @@ pub(crate) mod rollout;
 mod rules;
 mod simplifications;
 
-use hadr_campaign::{Facts, Finder, Group, Services, Store};
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
+use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_status::View;
 
 use crate::causes::{Cause, Harm};

@@ -6,9 +6,9 @@ pub(crate) mod rules;
 mod session_timeouts;
 mod simplifications;
 
-use hadr_campaign::{Facts, Services};
 use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
+use hadr_recovery::facts::{Facts, Services};
 use hadr_status::View;
 use hadr_zookeeper::keys::{ORACLE_PATH, RECONFIG_ENABLED};
 

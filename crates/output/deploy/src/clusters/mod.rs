@@ -10,11 +10,11 @@ mod shared_settings;
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::recovery::Seconds;
 use hadr_plan::blueprint::{Blueprint, ClusterDesign, GroupDesign};
 use hadr_plan::design::{Explained, KERBEROS_KEYS, Setting, Systems, real_settings};
 use hadr_plan::estate::{Configuration, ExistingCluster, Location};
 use hadr_plan::outcome::{ApplicationPlan, Change, Plan, StandbyPlan};
+use hadr_recovery::Seconds;
 use serde::Serialize;
 
 pub use self::given_names::check_given_names;

@@ -2,7 +2,7 @@
 
 use hadr_assess::dr::DrStudy;
 use hadr_campaign::Grade;
-use hadr_campaign::recovery::{FailureClass, Figure};
+use hadr_recovery::{FailureClass, Figure};
 
 use super::wording::verdict;
 use crate::compare::conclusion::headline;

@@ -4,9 +4,9 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::dr::DrStudy;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::Grade;
-use hadr_campaign::recovery::FigureKind;
 use hadr_check::{Mistake, Severity, mistakes};
 use hadr_import::Fate;
+use hadr_recovery::FigureKind;
 use serde_json::{Value, json};
 
 use super::wording::{self, some};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
-use hadr_campaign::recovery::{Figure, FigureKind};
+use hadr_recovery::{Figure, FigureKind};
 use hadr_systems::graph::role_label;
 
 use crate::compare::figures::{figure, time};

@@ -6,9 +6,9 @@ use std::path::Path;
 use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::{Change, Edit, urgency};
 use hadr_assess::outcome::Outcome;
-use hadr_campaign::recovery::Figure;
 use hadr_check::{Severity, mistakes};
 use hadr_import::{Coverage, StandIn};
+use hadr_recovery::Figure;
 use hadr_systems::graph::role_label;
 use hadr_text::{WIDTH, clipped, paragraph, plural};
 

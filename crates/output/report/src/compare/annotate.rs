@@ -2,8 +2,8 @@
 //! the probes.
 
 use hadr_campaign::assessment::{Assessment, CellAssessment};
-use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::CellSummary;
+use hadr_recovery::Figure;
 
 use super::figures::time;
 use super::overview::{CellResult, has_no_outage};

@@ -2,7 +2,7 @@
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
-use hadr_campaign::recovery::FailureClass;
+use hadr_recovery::FailureClass;
 use hadr_text::plural;
 
 use super::figures::{self, figure, grouped_by_text};

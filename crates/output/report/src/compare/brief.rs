@@ -2,7 +2,7 @@
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, ClassFigures, DesignAssessment};
-use hadr_campaign::recovery::{FailureClass, Figure};
+use hadr_recovery::{FailureClass, Figure};
 use hadr_text::{WIDTH, paragraph, wrap_name};
 
 use super::conclusion::{headline, reasons, section};

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, Headline, Miss, Mitigation, Sensitivity};
-use hadr_campaign::recovery::Figure;
-use hadr_campaign::{Grade, is_repair};
+use hadr_recovery::Figure;
+use hadr_recovery::basis::is_repair;
 use hadr_text::{paragraph, plural};
 
 use super::decision::grouped;

@@ -1,8 +1,8 @@
 //! Formats the figures of an assessment as text.
 
 use hadr_campaign::assessment::{DesignVerdict, Miss, TargetVerdict, Targets};
-use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
 use hadr_measure::service_level::ServiceLevel;
+use hadr_recovery::{Figure, FigureKind, LabelledPhase, Seconds};
 
 use crate::format::group_by;
 

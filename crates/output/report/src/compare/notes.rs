@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
-use hadr_campaign::recovery::Figure;
-use hadr_campaign::{Basis, Grade, basis_of};
+use hadr_recovery::Figure;
+use hadr_recovery::basis::{Basis, basis_of};
 use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::plural;
 

@@ -2,8 +2,8 @@
 
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::compare::Comparison;
-use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_check::CheckReport;
+use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use hadr_systems::notes::Notes;
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! Lists the critical static check findings of the compared designs, with their source locations.
 
-use hadr_campaign::layout::Layout;
 use hadr_check::{CheckReport, Severity};
+use hadr_recovery::layout::Layout;
 
 use crate::format::group_by;
 use crate::format::paint::{Ink, Paint};

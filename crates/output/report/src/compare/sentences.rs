@@ -1,7 +1,7 @@
 //! Words the trade-offs and the missed targets of a comparison as whole sentences.
 
 use hadr_campaign::assessment::{Change, DesignVerdict, Miss, TargetVerdict};
-use hadr_campaign::recovery::{FailureClass, Figure};
+use hadr_recovery::{FailureClass, Figure};
 use hadr_text::plural;
 
 use super::figures::figure;

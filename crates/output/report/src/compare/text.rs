@@ -1,9 +1,9 @@
 //! Renders a comparison as aligned terminal tables.
 
 use hadr_campaign::assessment::Assessment;
-use hadr_campaign::layout::Layout;
 use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
+use hadr_recovery::layout::Layout;
 use hadr_runner::Record;
 use hadr_text::{paragraph, plural, rounded, width, wrap_name};
 

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use hadr_campaign::fuzz::FailingRun;
-use hadr_campaign::fuzz::cause::{Cause, CauseGroup, Causes};
-use hadr_campaign::{Accepted, Share, exceeded};
+use hadr_fuzz::FailingRun;
+use hadr_fuzz::accepted::{Accepted, exceeded};
+use hadr_fuzz::cause::{Cause, CauseGroup, Causes};
+use hadr_fuzz::share::Share;
 use hadr_scenario::serialize;
 use hadr_systems::known_bugs;
 use hadr_text::plural;

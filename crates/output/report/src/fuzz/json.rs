@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::fuzz::FuzzReport;
+use hadr_fuzz::FuzzReport;
 use serde_json::{Value, json};
 
 use super::text::phase;

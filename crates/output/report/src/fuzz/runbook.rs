@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use hadr_campaign::StepCoverage;
+use hadr_fuzz::runbook::StepCoverage;
 use serde_json::{Value, json};
 
 fn list_name(coverage: &StepCoverage) -> &'static str {

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use hadr_campaign::control::Coincidence;
-use hadr_campaign::fuzz::FuzzReport;
+use hadr_fuzz::FuzzReport;
+use hadr_fuzz::control::Coincidence;
 use hadr_runner::coverage::FaultPhase;
 use hadr_text::{plural, rounded};
 

@@ -2,13 +2,13 @@
 //! assumption on which it turns.
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::recovery::Seconds;
 use hadr_core::engine::time::SimDuration;
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
     ApplicationPlan, BackupPlan, Change, DecidingAssumption, Outcome, Plan, Rejection,
     SharedAddition, SharedKind, Shortfall, StandbyPlan, Unit,
 };
+use hadr_recovery::Seconds;
 
 use super::wording::{Wording, number};
 use crate::format::group_by;
@@ -225,7 +225,9 @@ impl Wording {
 
     fn deciding_assumption(self, assumption: &DecidingAssumption, outcome: &Outcome) -> String {
         let quantity = |value: f64| match assumption.unit {
-            Unit::S => self.exact(Seconds(SimDuration::from_secs(hadr_campaign::whole(value)))),
+            Unit::S => {
+                self.exact(Seconds(SimDuration::from_secs(hadr_recovery::volumes::whole(value))))
+            }
             Unit::GbitS => self.bandwidth(value),
             Unit::Factor => number(value),
         };

@@ -1,8 +1,8 @@
 //! The scenario file of one application.
 
-use hadr_campaign::recovery::Seconds;
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{ApplicationPlan, DisasterResult, Plan};
+use hadr_recovery::Seconds;
 use hadr_scenario::serialize::text;
 use hadr_text::paragraph;
 

@@ -4,10 +4,10 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_campaign::recovery::FailureClass;
 use hadr_plan::outcome::{
     ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status, Unfinished,
 };
+use hadr_recovery::FailureClass;
 use hadr_systems::notes::Notes;
 use hadr_text::{clipped, paragraph, plural, width, wrap};
 

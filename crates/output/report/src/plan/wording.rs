@@ -1,7 +1,6 @@
 //! Composes a plan's sentences from the text catalogue, for the screen, the files and the page.
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
-use hadr_campaign::recovery::{FailureClass, Figure, FigureKind, Seconds};
 use hadr_plan::design::{System, Systems, Timeouts};
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
@@ -9,6 +8,7 @@ use hadr_plan::outcome::{
     Saving, SharedKind, SitePlan, StandbyPlan,
 };
 use hadr_plan::{Disaster, Protection};
+use hadr_recovery::{FailureClass, Figure, FigureKind, Seconds};
 use serde::Serialize;
 
 use crate::compare::decision::grouped;

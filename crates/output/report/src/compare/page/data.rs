@@ -1,12 +1,12 @@
 //! Builds the display-only data that the comparison page embeds beside `summary.json`.
 
 use hadr_campaign::Grade;
-use hadr_campaign::layout::{Layout, SiteSummary};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
 use hadr_campaign::summary::{CellSummary, Rpo, Step, Summary};
 use hadr_campaign::sweep::Axis;
 use hadr_check::{CheckReport, Severity};
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::layout::{Layout, SiteSummary};
 use hadr_runner::record::{Record, TimelineLine, Weight};
 use serde_json::{Map, Value, json};
 

@@ -2,10 +2,10 @@
 
 mod data;
 
-use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_campaign::screen::Ranking;
 use hadr_campaign::summary::Summary;
 use hadr_check::CheckReport;
+use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! The result table of a run: RTO, RPO and downtime for each service.
 
-use hadr_campaign::recovery::resolution;
 use hadr_measure::service_level::ServiceLevel;
+use hadr_recovery::resolution;
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_text::{hanging, plural, rounded};
 

@@ -182,7 +182,7 @@ impl RecoveryModel {
     }
 
     /// Whether the run fails over to a cold standby, although the main site would return first.
-    pub(crate) fn fails_over_too_soon(&self, record: &Record) -> bool {
+    pub fn fails_over_too_soon(&self, record: &Record) -> bool {
         let start = |at| self.cold_start(record, at, SimDuration::ZERO, self.standby_restore());
         let phases = switched_at(record).map(start);
         phases

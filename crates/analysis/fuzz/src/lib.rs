@@ -7,17 +7,20 @@
 //! The design draws on AFL, the branching of Antithesis and moonpool, and FoundationDB's simulation
 //! campaigns.
 
-pub(crate) mod accepted;
-pub(crate) mod aimed;
+pub mod accepted;
+pub mod aimed;
 pub mod batch;
 pub mod cause;
+pub mod control;
 mod corpus;
 mod fault_class;
+pub mod finding;
 pub mod neighbours;
 mod partial_outage;
 mod procedure;
-pub(crate) mod runbook;
-pub(crate) mod share;
+pub mod runbook;
+pub mod share;
+pub mod shrink;
 mod sweep;
 mod symptom;
 mod tracepoint_corpus;
@@ -42,7 +45,7 @@ use self::corpus::{Corpus, CorpusEntry};
 pub use self::sweep::Depth;
 use self::tracepoint_corpus::Visit;
 use self::triage::{Diagnosis, Triage, run_plan};
-use super::pool::{Panicked, Pool};
+use hadr_campaign::pool::{Panicked, Pool};
 
 /// Incremented when plan generation or evaluation changes, which invalidates stored results.
 pub const VERSION: u64 = 14;

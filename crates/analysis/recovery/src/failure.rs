@@ -62,8 +62,8 @@ impl Deletion {
 
 /// What one disaster stops, destroys and deletes in one design.
 #[derive(Clone, Debug)]
-pub(crate) struct DisasterEffects {
-    pub(crate) class: FailureClass,
+pub struct DisasterEffects {
+    pub class: FailureClass,
     /// The extent of the hardware that never returns.
     pub(super) lost: Option<FailureClass>,
     /// The same, including hardware that runs but stays faulty.
@@ -79,7 +79,7 @@ pub(crate) struct DisasterEffects {
     /// What happens to the data of every service.
     pub(super) damage: Option<DataDamage>,
     /// How long corruption goes unnoticed.
-    pub(crate) detection_delay: Option<SimDuration>,
+    pub detection_delay: Option<SimDuration>,
     pub(super) deletion: Option<Deletion>,
     /// Whether an operator restores files from the trash and from snapshots.
     pub(super) restores_files: bool,
@@ -90,7 +90,7 @@ pub(crate) struct DisasterEffects {
     pub(super) destroyed: BTreeSet<usize>,
     /// Whether a fault erases data on hosts that may return.
     pub(super) erases: bool,
-    pub(crate) has_failback: bool,
+    pub has_failback: bool,
     /// The scenario time at which the last timed fault starts or ends.
     pub(crate) schedule_end: SimDuration,
 }
@@ -246,7 +246,7 @@ impl DisasterEffects {
         self.affected.contains(&process.host)
     }
 
-    pub(crate) fn of(design: &Scenario, faults: &[Fault]) -> DisasterEffects {
+    pub fn of(design: &Scenario, faults: &[Fault]) -> DisasterEffects {
         let select = |matches: fn(&Fault) -> bool| {
             Vec::from_iter(faults.iter().filter(|fault| !fault.is_setup() && matches(fault)))
         };

@@ -1,13 +1,13 @@
 //! Summarises a design's sites, roles and inter-site latencies for a site diagram.
 
-pub(crate) mod links;
-pub(crate) mod streams;
+pub mod links;
+pub mod streams;
 
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::Scenario;
-pub(crate) use links::cluster_links;
+pub use links::cluster_links;
 pub use links::{ReplicationLink, replication_links};
 
 /// The sites of a design.

@@ -46,7 +46,7 @@ pub fn replication_links(scenario: &Scenario) -> Vec<ReplicationLink> {
 }
 
 /// The links that the design's processes keep up, which excludes its backups.
-pub(crate) fn cluster_links(scenario: &Scenario) -> Vec<ReplicationLink> {
+pub fn cluster_links(scenario: &Scenario) -> Vec<ReplicationLink> {
     Links::of(scenario).found
 }
 

@@ -27,11 +27,7 @@ fn as_rto(figure: Figure) -> Option<Rto> {
 }
 
 /// The measurements of `service`, with the end of its worst outage moved to give `rto`.
-pub(crate) fn measure_with(
-    record: &Record,
-    service: &ServiceRecord,
-    rto: Figure,
-) -> ServiceMeasure {
+pub fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> ServiceMeasure {
     let mut measure = service.measure.clone();
     let Some(rto) = as_rto(rto).filter(|rto| *rto != measure.rto || measure.damaged) else {
         return measure;
@@ -233,7 +229,7 @@ impl RecoveryModel {
 
     /// The measurements of each service of a run, with estimates in place of its RTO and RPO.
     /// Unlike [`Self::extend`], this also covers the services that did not recover.
-    pub(crate) fn estimated_measures(&self, record: &Record) -> Vec<ServiceMeasure> {
+    pub fn estimated_measures(&self, record: &Record) -> Vec<ServiceMeasure> {
         let services = record.services.iter().zip(self.estimates(record));
         let measures = services.map(|(service, Estimate { rto, rpo, .. })| {
             let mut measure = measure_with(record, service, rto);
@@ -249,7 +245,7 @@ impl RecoveryModel {
     }
 
     /// A copy of a run with its [estimated measurements](Self::estimated_measures).
-    pub(crate) fn estimated_run(&self, record: &Record) -> Record {
+    pub fn estimated_run(&self, record: &Record) -> Record {
         let mut estimated = record.clone();
         for (service, measure) in estimated.services.iter_mut().zip(self.estimated_measures(record))
         {

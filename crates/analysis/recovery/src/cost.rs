@@ -40,7 +40,6 @@ pub struct AnnualCost {
 
 /// The items that add up to the annual cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct CostParts {
     pub servers: u64,
     pub staff: u64,
@@ -145,7 +144,7 @@ pub(crate) fn has_automatic_failover(design: &Scenario) -> bool {
 }
 
 /// The sites that store data, including a cold standby. Every design has at least one.
-pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
+pub fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
     let mut bulk = BTreeSet::from_iter(clusters(design, prices).into_values().flatten());
     let mut tablets = processes(design, &prices.tablet_server);
     tablets.retain(|process| !is_dataless(design, process));
@@ -250,7 +249,7 @@ fn backup_link_cost(prices: &PriceList, volumes: &Volumes) -> f64 {
     costs.sum()
 }
 
-pub(crate) fn count(items: usize) -> f64 {
+pub fn count(items: usize) -> f64 {
     float(items as u64)
 }
 
@@ -259,7 +258,7 @@ pub fn annual_cost(design: &Scenario, prices: &PriceList) -> AnnualCost {
     itemized_cost(design, prices, &Volumes::of(design, prices)).0
 }
 
-pub(crate) fn itemized_cost(
+pub fn itemized_cost(
     design: &Scenario,
     prices: &PriceList,
     volumes: &Volumes,

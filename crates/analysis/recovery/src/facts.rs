@@ -6,10 +6,10 @@
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 
+use crate::forced_start::ForcedCommand;
 use crate::layout::links::Links;
 use crate::layout::streams::Mirroring;
-use crate::recovery::forced_start::ForcedCommand;
-use crate::recovery::stores::{Finder, Group, Store};
+use crate::stores::{Finder, Group, Store};
 
 pub struct BuiltinFacts {
     pub systems: &'static [Facts],
@@ -110,7 +110,7 @@ impl Services {
     }
 
     /// Whether `service` is one of these services, or may wait for their system.
-    pub(crate) fn are_used_by(&self, service: &str) -> bool {
+    pub fn are_used_by(&self, service: &str) -> bool {
         Services::of(service)
             .is_some_and(|own| own.prefix == self.prefix || own.uses.contains(&self.prefix))
     }
@@ -121,18 +121,16 @@ fn systems() -> impl Iterator<Item = &'static Facts> {
 }
 
 /// The rows of one table of all systems.
-pub(crate) fn rows<T: Copy + 'static>(
-    table: fn(&Facts) -> &'static [T],
-) -> impl Iterator<Item = T> {
+pub fn rows<T: Copy + 'static>(table: fn(&Facts) -> &'static [T]) -> impl Iterator<Item = T> {
     systems().flat_map(table).copied()
 }
 
 /// Whether some system lists `name` in `table`.
-pub(crate) fn lists(table: fn(&Facts) -> &'static [&'static str], name: &str) -> bool {
+pub fn lists(table: fn(&Facts) -> &'static [&'static str], name: &str) -> bool {
     rows(table).any(|listed| listed == name)
 }
 
-pub(crate) fn by_rank<T>(rows: impl Iterator<Item = (u16, T)>) -> impl Iterator<Item = T> {
+pub fn by_rank<T>(rows: impl Iterator<Item = (u16, T)>) -> impl Iterator<Item = T> {
     let mut rows = Vec::from_iter(rows);
     rows.sort_by_key(|(rank, _)| *rank);
     rows.into_iter().map(|(_, row)| row)

@@ -10,7 +10,7 @@ use hadr_faults::draw::{FaultSpace, PlanGenerator};
 use super::cause::Causes;
 use super::triage::Triage;
 use super::{AbortedRun, Branch, FORKS, FuzzReport, Search};
-use crate::pool::Pool;
+use hadr_campaign::pool::Pool;
 
 /// Like [`Search::run_triaged`], but the first runs have the schedules `aimed`. Each list in it
 /// begins a new branch, so that a later list does not change the runs of an earlier one.

@@ -40,7 +40,6 @@ pub enum FigureKind {
 
 /// An RTO or RPO. Worse figures sort last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Figure {
     pub kind: FigureKind,
     /// The value or upper bound, if there is one.

@@ -4,22 +4,29 @@
 //! formulas.
 
 mod apply;
-pub(crate) mod basis;
+pub mod backup_volumes;
+pub mod basis;
 mod computed_loss;
 mod copies;
+pub mod cost;
 mod doubts;
+pub mod facts;
 mod failure;
 mod figure;
-pub(crate) mod forced_start;
+pub mod forced_start;
 mod horizon;
+pub mod layout;
+pub mod pricing;
 mod protection;
 mod remedy;
 mod restore;
 mod restore_points;
 mod rpo;
 mod rto;
-pub(crate) mod stores;
+pub mod stores;
 mod trials;
+pub mod volumes;
+pub mod year;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,14 +45,14 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
 use serde::Serialize;
 
-pub(crate) use self::apply::measure_with;
+pub use self::apply::measure_with;
 pub use self::basis::LabelledPhase;
 use self::copies::Copies;
 use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
 pub use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, Seconds};
-pub(crate) use self::horizon::{AUTOMATIC, Verification};
+pub use self::horizon::{AUTOMATIC, Verification};
 use self::stores::{Finder, Store};
 use self::trials::{TrialResults, Trials};
 use crate::volumes::Volumes;
@@ -53,21 +60,21 @@ use crate::volumes::Volumes;
 /// The recovery arithmetic of one design under one disaster.
 #[derive(Clone, Debug)]
 pub struct RecoveryModel {
-    pub(crate) failure: DisasterEffects,
-    pub(crate) volumes: Volumes,
-    pub(crate) times: Recovery,
+    pub failure: DisasterEffects,
+    pub volumes: Volumes,
+    pub times: Recovery,
     /// By service.
-    pub(crate) copies: Arc<BTreeMap<String, Copies>>,
+    pub copies: Arc<BTreeMap<String, Copies>>,
     /// For a service without a workload.
     no_copies: Copies,
     faults: Arc<[Fault]>,
     /// Factors on the operators' simulated time and on copy intervals, for sensitivity analysis.
-    pub(crate) operator_factor: f64,
-    pub(crate) interval_factor: f64,
+    pub operator_factor: f64,
+    pub interval_factor: f64,
     /// Whether the runs are too short to tell if a service recovers unaided.
-    pub(crate) is_cut_short: bool,
+    pub is_cut_short: bool,
     /// Whether no time to full recovery is needed, so that no run is repeated for it.
-    pub(crate) ignores_slow_requests: bool,
+    pub ignores_slow_requests: bool,
     has_automatic_failover: bool,
     sole_namenodes: Vec<SoleNameNode>,
     /// Set in the model of a single run. The runs of a campaign carry their own.
@@ -76,7 +83,7 @@ pub struct RecoveryModel {
     /// The principals and keys, if the design has a KDC.
     realm: Option<Store>,
     /// Whether the disaster destroys a site that serves clients, rather than a standby or witness.
-    pub(crate) loses_serving_site: bool,
+    pub loses_serving_site: bool,
 }
 
 /// A NameNode that depends on a Secondary NameNode.
@@ -90,7 +97,6 @@ struct SoleNameNode {
 
 /// The RTO and RPO of one service in one run, including the computed phases.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Estimate {
     pub service: String,
     pub rto: Figure,
@@ -113,7 +119,7 @@ pub fn resolution(measure: &ServiceMeasure) -> SimDuration {
 }
 
 /// When users were first switched to another site.
-pub(crate) fn switched_at(record: &Record) -> Option<SimTime> {
+pub fn switched_at(record: &Record) -> Option<SimTime> {
     let first = |name| record.moments.iter().find(|event| event.name == name).map(|event| event.at);
     // A design without a [runbook] records only its decision, which may still be cancelled.
     let has_moved = record.services.iter().any(|service| {
@@ -245,7 +251,7 @@ impl RecoveryModel {
     }
 
     /// Whether the disaster destroys a site.
-    pub(crate) fn loses_site(&self) -> bool {
+    pub fn loses_site(&self) -> bool {
         self.failure.class.is_site_level() && !self.failure.destroyed.is_empty()
     }
 

@@ -10,7 +10,7 @@ use hadr_oracle::AFTER_HEALING;
 use hadr_oracle::sometimes::HEALED;
 
 use super::{AbortedRun, Branch, FailingRun, InjectionOutcome, Search, Trial, catch_panic};
-use crate::pool::Pool;
+use hadr_campaign::pool::Pool;
 
 /// Runs per parallel batch.
 const ROUND: usize = 16;

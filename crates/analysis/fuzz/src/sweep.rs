@@ -12,8 +12,8 @@ use hadr_faults::{Fault, Trigger, When, Window};
 use hadr_runner::coverage::Step;
 
 use super::{AbortedRun, Branch, Causes, FuzzReport, Search, Triage, Trial};
-use crate::fuzz::corpus::Corpus;
-use crate::pool::Pool;
+use crate::corpus::Corpus;
+use hadr_campaign::pool::Pool;
 
 /// When to inject a fault in the steady state.
 const STEADY_STATE: SimDuration = SimDuration::from_secs(1);

@@ -14,7 +14,7 @@ use super::trials::{TrialResults, Trials};
 use super::{FailureClass, RecoveryModel, elapsed, is_unrecovered, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
-pub(crate) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
+pub const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
 /// The time that operators get to fail over a site.
 const MANUAL: SimDuration = SimDuration::from_secs(24 * 3_600);
 /// Monitors that have raised no alert by this time after the last fault consider the site healthy.
@@ -33,9 +33,9 @@ pub(crate) type Repeat<'a> = dyn Fn(&Sequel) -> Option<Record> + 'a;
 /// What the earlier runs of a cell have shown. With it, the result of a seed does not depend on
 /// how the seeds are divided into batches.
 #[derive(Clone, Default)]
-pub(crate) struct Verification {
+pub struct Verification {
     /// Whether some run would take too long to repeat.
-    pub(crate) is_cut_short: bool,
+    pub is_cut_short: bool,
     /// The last runs in a row whose repeat with more time changed nothing.
     futile_repeats: usize,
     /// Whether some run still had a pending consequence after all its repeats.
@@ -122,7 +122,7 @@ impl RecoveryModel {
     }
 
     /// Returns the [verified](Self::verified) run, which follows those that `known` describes.
-    pub(crate) fn prolong(
+    pub fn prolong(
         &self,
         scenario: &Scenario,
         record: Record,

@@ -24,7 +24,7 @@ pub enum Basis {
 
 /// docs/reference/recovery-arithmetic.md says when each phase occurs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PhaseKind {
+pub enum PhaseKind {
     /// A phase of the run's critical path.
     Traced(TracedPhase),
     /// Time in the run that is not broken down.
@@ -52,15 +52,14 @@ pub(crate) enum PhaseKind {
 
 /// A part of an RTO or RPO.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct LabelledPhase {
     pub name: String,
     pub s: Seconds,
     /// Whether it comes from arithmetic on assumptions rather than from the simulation.
     pub computed: bool,
-    pub(crate) basis: Basis,
+    pub basis: Basis,
     #[serde(skip)]
-    pub(crate) kind: PhaseKind,
+    pub kind: PhaseKind,
 }
 
 impl PhaseKind {
@@ -104,7 +103,7 @@ impl PhaseKind {
 
     /// Whether the phase depends on how fast operators work. The restart of the applications does
     /// not, because the runbook states its duration.
-    pub(crate) const fn is_operator_work(self) -> bool {
+    pub const fn is_operator_work(self) -> bool {
         use TracedPhase::{Decision, OnCall, Runbook};
         matches!(self, Self::Traced(OnCall | Decision | Runbook))
     }
@@ -181,7 +180,7 @@ pub(super) fn with_fault_waits(
 ///
 /// A client that retries on a timer waits for the same operators, but its critical path names only
 /// that timer. Their assumed time would then count as simulated.
-pub(crate) fn with_operator_phases(own: &Estimate, peers: &[Estimate]) -> Vec<LabelledPhase> {
+pub fn with_operator_phases(own: &Estimate, peers: &[Estimate]) -> Vec<LabelledPhase> {
     let (added, in_run): (Vec<_>, Vec<_>) =
         own.rto_phases.iter().cloned().partition(|phase| phase.computed);
     if in_run.iter().any(is_assumed) {

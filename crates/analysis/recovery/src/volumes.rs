@@ -18,39 +18,39 @@ pub const COPY_GBIT_S: f64 = 100.0;
 
 /// A design's `[data]`, completed from its network links and then from the prices file.
 #[derive(Clone, Debug)]
-pub(crate) struct Volumes {
-    pub(crate) stored_tb: f64,
-    pub(crate) changed_tb_per_day: f64,
-    pub(crate) restore_gbit_s: f64,
+pub struct Volumes {
+    pub stored_tb: f64,
+    pub changed_tb_per_day: f64,
+    pub restore_gbit_s: f64,
     /// The rate of a copy within one cluster.
-    pub(crate) copy_gbit_s: f64,
+    pub copy_gbit_s: f64,
     /// The share of the stored data that an accidental deletion removes.
-    pub(crate) deleted_share: f64,
+    pub deleted_share: f64,
     /// The share of a cluster's capacity that must be left after the loss of a site or region.
-    pub(crate) failover_capacity: f64,
+    pub failover_capacity: f64,
     /// The bandwidth between regions whose link has none of its own.
-    pub(crate) wan_gbit_s: f64,
+    pub wan_gbit_s: f64,
     /// Whether the design itself sets that bandwidth.
     is_wan_fixed: bool,
     /// The pairs of regions that share a cluster.
     pub(crate) synchronous: BTreeSet<[String; 2]>,
     /// The links between all sites that store data.
-    pub(crate) links: Vec<DataLink>,
+    pub links: Vec<DataLink>,
     /// False for a cold standby that receives nothing but backups.
     pub(crate) is_replicated: bool,
-    pub(crate) backups: Vec<BackupVolume>,
+    pub backups: Vec<BackupVolume>,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct DataLink {
+pub struct DataLink {
     /// Sorted. They are equal for a metro link. The region of an off-site backup has no name.
     pub(crate) regions: [String; 2],
     /// The bandwidth that the design's `[network]` sets.
-    pub(crate) gbit_s: Option<f64>,
+    pub gbit_s: Option<f64>,
 }
 
 impl Volumes {
-    pub(crate) fn of(design: &Scenario, prices: &PriceList) -> Volumes {
+    pub fn of(design: &Scenario, prices: &PriceList) -> Volumes {
         let (own, fallback, topology) = (design.data, &prices.data, &design.topology);
         let tb = |bytes| float(bytes) / 1e12;
         let gbit_s = |bytes_s| float(bytes_s) / 125e6;
@@ -116,7 +116,7 @@ impl Volumes {
     }
 
     /// The slowest link between the sites that store data.
-    pub(crate) fn link_gbit_s(&self) -> Option<f64> {
+    pub fn link_gbit_s(&self) -> Option<f64> {
         self.links.iter().filter_map(|link| self.rate_of(link)).reduce(f64::min)
     }
 
@@ -136,13 +136,13 @@ impl Volumes {
     }
 
     /// The load of the busiest link, including those that carry only backups.
-    pub(crate) fn utilisation(&self) -> f64 {
+    pub fn utilisation(&self) -> f64 {
         let links = self.backups.iter().flat_map(|backup| &backup.link);
         links.map(|link| self.load_of(link)).fold(self.replication_load(), f64::max)
     }
 
     /// The percentage of the daily change that the slowest link carries, or `None` if it is all.
-    pub(crate) fn link_carries_percent(&self) -> Option<u64> {
+    pub fn link_carries_percent(&self) -> Option<u64> {
         (1.0 < self.utilisation()).then(|| whole((100.0 / self.utilisation()).floor()))
     }
 
@@ -153,7 +153,7 @@ impl Volumes {
     }
 
     /// The time to load all data into an empty cluster.
-    pub(crate) fn restore(&self) -> SimDuration {
+    pub fn restore(&self) -> SimDuration {
         self.transfer(self.restore_gbit_s)
     }
 
@@ -177,7 +177,7 @@ impl Volumes {
 
     /// The time to copy the changes of `absence` back to a site, or all data for `None`. New
     /// changes share the link, so there is no result if they fill it.
-    pub(crate) fn resynchronisation(&self, absence: Option<SimDuration>) -> Option<SimDuration> {
+    pub fn resynchronisation(&self, absence: Option<SimDuration>) -> Option<SimDuration> {
         let changed = |time: SimDuration| self.changed_tb_per_day * seconds(time) / DAY_S;
         let tb = absence.map_or(self.stored_tb, changed).min(self.stored_tb);
         let spare =
@@ -186,7 +186,7 @@ impl Volumes {
     }
 
     /// How long the stored data took to write, which is the window that a total loss covers.
-    pub(crate) fn history(&self) -> SimDuration {
+    pub fn history(&self) -> SimDuration {
         span(1e9 * DAY_S * self.stored_tb / self.changed_tb_per_day).min(YEAR.times(10))
     }
 }
@@ -204,7 +204,7 @@ pub fn seconds(duration: SimDuration) -> f64 {
     float(duration.as_nanos()) / 1e9
 }
 
-pub(crate) fn times(duration: SimDuration, factor: f64) -> SimDuration {
+pub fn times(duration: SimDuration, factor: f64) -> SimDuration {
     span(float(duration.as_nanos()) * factor)
 }
 

@@ -11,9 +11,9 @@ use hadr_faults::{Fault, InjectionOutcome, Kind, Trigger, When};
 use hadr_runner::{CheckedRun, Session};
 use hadr_scenario::Override;
 
-use super::fuzz::cause::Cause;
-use super::pool::{Panicked, Pool};
-use super::shrink::{Case, Shrunk, Trials};
+use crate::cause::Cause;
+use crate::shrink::{Case, Shrunk, Trials};
+use hadr_campaign::pool::{Panicked, Pool};
 
 /// Builds a warmed-up session with additional overrides. Returns `None` if they are invalid.
 pub type Design<'a> = &'a (dyn Fn(&[Override]) -> Option<Session> + Sync);

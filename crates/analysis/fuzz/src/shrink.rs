@@ -6,7 +6,7 @@
 use hadr_faults::Fault;
 use hadr_scenario::Override;
 
-use super::pool::{Panicked, Pool};
+use hadr_campaign::pool::{Panicked, Pool};
 
 /// A test case: design overrides and a fault plan.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,16 +3,16 @@
 
 use hadr_core::engine::time::SimDuration;
 
-pub(super) const YEAR: SimDuration = SimDuration::from_secs(31_557_600);
+pub const YEAR: SimDuration = SimDuration::from_secs(31_557_600);
 
 /// Converts annual downtime to availability in parts per million, rounded down.
-pub(super) fn available_ppm(downtime: SimDuration) -> u64 {
+pub fn available_ppm(downtime: SimDuration) -> u64 {
     let downtime = (u128::from(downtime.as_nanos()) * 1_000_000).div_ceil(YEAR.as_nanos().into());
     1_000_000_u64.saturating_sub(u64::try_from(downtime).unwrap_or(u64::MAX))
 }
 
 #[expect(clippy::cast_precision_loss, reason = "years are below 2^55 ns")]
-pub(super) fn float(n: u64) -> f64 {
+pub fn float(n: u64) -> f64 {
     n as f64
 }
 
@@ -21,11 +21,11 @@ pub(super) fn float(n: u64) -> f64 {
     clippy::cast_sign_loss,
     reason = "a float of nanoseconds saturates"
 )]
-pub(super) const fn span(ns: f64) -> SimDuration {
+pub const fn span(ns: f64) -> SimDuration {
     SimDuration::from_nanos(ns as u64)
 }
 
 /// Converts a mean interval to a rate per year.
-pub(super) fn annual_rate(every: SimDuration) -> f64 {
+pub fn annual_rate(every: SimDuration) -> f64 {
     float(YEAR.as_nanos()) / float(every.as_nanos().max(1))
 }

@@ -13,13 +13,13 @@ use super::{Figure, RecoveryModel, elapsed, switched_at};
 
 /// What protects the data of one service.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Copies {
+pub struct Copies {
     pub(super) stores: Vec<Store>,
     /// The asynchronous copy at another site from which the service would resume.
-    pub(crate) remote: Option<Schedule>,
+    pub remote: Option<Schedule>,
     /// Whether that copy carries the daily change, rather than only metadata.
     pub(super) is_bulk: bool,
-    pub(crate) snapshot: Option<SimDuration>,
+    pub snapshot: Option<SimDuration>,
     /// The checkpoint period of a Secondary NameNode.
     pub(super) checkpoint: Option<SimDuration>,
     pub(super) has_trash: bool,

@@ -9,14 +9,14 @@ use crate::year::float;
 
 /// One backup. Its volumes are resolved by [`Volumes`], so that sensitivity analysis can vary them.
 #[derive(Clone, Debug)]
-pub(crate) struct BackupVolume {
+pub struct BackupVolume {
     pub(crate) policy: BackupPolicy,
     /// `None` if the backup is as large as the stored data.
-    pub(crate) stored_tb: Option<f64>,
+    pub stored_tb: Option<f64>,
     /// `None` if its data changes at the same relative rate as all data.
-    pub(crate) changed_tb_per_day: Option<f64>,
+    pub changed_tb_per_day: Option<f64>,
     /// From the site whose data it holds. `None` if it is kept there.
-    pub(crate) link: Option<DataLink>,
+    pub link: Option<DataLink>,
 }
 
 /// A backup stores one full copy, and all changes within its retention.
@@ -25,7 +25,7 @@ pub fn backup_size_tb(stored_tb: f64, changed_tb_per_day: f64, retention: SimDur
 }
 
 impl BackupVolume {
-    pub(crate) fn new(policy: BackupPolicy, link: Option<DataLink>) -> BackupVolume {
+    pub fn new(policy: BackupPolicy, link: Option<DataLink>) -> BackupVolume {
         let tb = |bytes| float(bytes) / 1e12;
         BackupVolume {
             stored_tb: policy.stored_bytes.map(tb),

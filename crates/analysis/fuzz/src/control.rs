@@ -7,7 +7,7 @@
 
 use hadr_measure::agreement::{Count, fisher};
 
-use super::pool::{Panicked, Pool};
+use hadr_campaign::pool::{Panicked, Pool};
 
 /// A failure that occurs on 10% of seeds is missed in 3% of controls.
 const SEEDS: usize = 32;
