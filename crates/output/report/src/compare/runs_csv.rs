@@ -150,7 +150,7 @@ fn details(record: &Record, service: &ServiceRecord, is_counted: bool) -> [Strin
     ]
 }
 
-/// Empty for a run that an earlier release stored.
+/// Empty for a stored run that did not measure it.
 fn service_level(record: &Record, service: &ServiceRecord) -> [String; 9] {
     let Some(level) = record.evidence.services.get(&service.name) else {
         return Default::default();
