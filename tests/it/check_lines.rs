@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 
 use hadr_check::{Design, Finding, Origin, Severity};
 use hadr_core::model::Registry;
-use hadr_import::{Files as Paths, Imported, import};
+use hadr_import::Imported;
 use hadr_scenario::Vocabulary;
 use hadr_systems::check;
+use hadr_systems::hadoop::{Files as Paths, import};
 
 use crate::field;
 use crate::scenario::Files;

@@ -1,7 +1,6 @@
 //! Old and new names are interchangeable in input, and output uses the new ones.
 
 use hadr_core::model::Registry;
-use hadr_import as import;
 use hadr_migrate::aliases::ALIASES;
 use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::definition::format::KINDS;
@@ -9,6 +8,7 @@ use hadr_scenario::definition::schema::schema;
 use hadr_scenario::reader::bounds::MEASURES;
 use hadr_scenario::syntax::overlay::overlay;
 use hadr_scenario::{Diagnostic, Document, Override, Scenario, Vocabulary, load, serialize};
+use hadr_systems::hadoop;
 use serde_json::{Value, json};
 
 use super::Files;
@@ -184,9 +184,9 @@ fn import_accepts_both_spellings_and_writes_the_new_one() {
              <property name='{key}' value='2'/></configuration>"
         );
         let (hdfs_site, profile) = (vec!["a.xml".to_string()], Some(profile.clone()));
-        let files = import::Files { hdfs_site, profile, ..import::Files::default() };
+        let files = hadoop::Files { hdfs_site, profile, ..hadoop::Files::default() };
         let toml =
-            import::import(&files, &Files::of(&[("a.xml", &xml)]), &vocabulary()).unwrap().toml;
+            hadoop::import(&files, &Files::of(&[("a.xml", &xml)]), &vocabulary()).unwrap().toml;
         assert!(toml.contains(&profiles[1]) && toml.contains(&format!("\"{}\" = 2", keys[1])));
     }
 }

@@ -7,8 +7,9 @@ use hadr_core::model::Registry;
 use hadr_hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_TAIL_EDITS_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD,
 };
-use hadr_import::{Files as Paths, Imported, import};
+use hadr_import::Imported;
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use hadr_systems::hadoop::{Files as Paths, import};
 use proptest::prelude::*;
 
 use super::{Files, test_vocabulary};

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 
 use hadr_check::{Design, Fault, Origin};
 use hadr_faults::Group;
-use hadr_import::{Coverage, LIVENESS_TIMEOUT};
+use hadr_import::Coverage;
 use hadr_scenario::{Disaster, Document, FileReader, Request, Scenario, Vocabulary};
+use hadr_systems::LIVENESS_TIMEOUT;
 use hadr_systems::failures::{Action, Failure, HANG, HOST, Victim};
 use hadr_systems::graph::{Impact, Kind};
 use toml_edit::DocumentMut;

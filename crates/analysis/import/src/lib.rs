@@ -3,24 +3,24 @@
 //! Every assumption is reported as a note. Precedence follows Hadoop's `Configuration` and
 //! ZooKeeper's `QuorumPeerConfig`.
 //!
-//! Another crate adds file formats by defining an [`Importer`], which is passed to [`import_with`].
+//! A system adds its files by defining an [`Importer`], which is passed to [`import_with`]. Those of
+//! the built-in systems are in `hadr-systems`.
 //!
 //! | Module | Job |
 //! |---|---|
 //! | `formats` | Parses the syntax of XML, YAML, JSON, properties and option files |
 //! | `discover` | Finds and selects the files among folders and archives |
-//! | `containers`, `exports` | Derive the daemons' files from containers and cluster managers |
-//! | `systems` | Reads each system's files |
+//! | `containers` | Derives the daemons' files from Compose files and Kubernetes manifests |
+//! | `hadoop` | Names the Hadoop core's files and roles, and merges Hadoop's properties |
 //! | `inventory` | Turns what the files state about servers into those that are simulated |
 //! | `importer` | Holds the draft that the systems share, and converts it to a scenario |
 
-mod containers;
-mod discover;
-mod exports;
-mod formats;
-mod importer;
-mod inventory;
-mod systems;
+pub mod containers;
+pub mod discover;
+pub mod formats;
+pub mod hadoop;
+pub mod importer;
+pub mod inventory;
 
 pub use containers::{NEXT_FILE, Operation, Spelling, spell};
 pub use discover::copies::{CheckedCopy, copies, prefer_copy};
@@ -49,32 +49,13 @@ use inventory::unassessed;
 pub use inventory::{
     Basis, Contradiction, Fact, Fate, Guess, Inventory, Location, SimulatedServer, StandIn,
 };
-pub use systems::IMPORTER;
-pub use systems::elasticsearch::{ELASTICSEARCH_IMPORTER, NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
-pub use systems::hadoop::files::Files;
-pub use systems::hive::metastore::read_timeout;
-pub use systems::kafka::KAFKA_IMPORTER;
-pub use systems::kerberos::KRB5_IMPORTER;
-pub use systems::kubernetes::{KUBERNETES_IMPORTER, LIVENESS_TIMEOUT};
 pub use toml_edit::DocumentMut;
-
-/// Imports configuration files as a scenario, using this crate's [`IMPORTER`].
-///
-/// # Errors
-/// Returns the first file or setting that cannot be parsed or that the real daemons would reject.
-pub fn import(
-    files: &Files,
-    reader: &dyn FileReader,
-    vocabulary: &Vocabulary,
-) -> Result<Imported, Diagnostic> {
-    run(Systems::of(&[IMPORTER]), &[&IMPORTER], &files.into(), reader, vocabulary)
-        .map(|(imported, ..)| imported)
-}
 
 /// Runs each importer that has files in `inputs`, in order, and returns their combined scenario.
 ///
 /// # Errors
-/// Fails like [`import`], and also if there are no files or no importer accepts one of them.
+/// Returns the first file or setting that cannot be parsed or that the real daemons would reject.
+/// Also fails if there are no files, or if no importer accepts one of them.
 pub fn import_with(
     importers: &[Importer],
     inputs: &Inputs,

@@ -17,6 +17,7 @@ use crate::consequences::sessions::Session;
 use crate::dependencies::Step;
 use crate::failures::Failure;
 use crate::fault_coverage::Declaration;
+use crate::hadoop::gather::ReadBesideHadoop;
 use crate::known_bugs::KnownBugs;
 use crate::notes::NoteKind;
 use crate::quorum_size::Voters;
@@ -45,6 +46,9 @@ pub struct Integration {
     /// Finds the stored data that a run destroyed.
     pub(crate) audit: Option<fn(&mut DataAudit<'_>)>,
     pub(crate) importers: &'static [Importer],
+    /// Read the settings that refer to Hadoop's, or that come from a cluster manager's export. The
+    /// rank orders the systems' hosts.
+    pub(crate) beside_hadoop: &'static [(u16, ReadBesideHadoop)],
     /// Keep a run going while a cache or lease hides the loss of a dependency.
     pub(crate) consequences: &'static [Rule],
     /// Keep a run going until a session that cannot be renewed has expired.
@@ -121,6 +125,7 @@ impl Integration {
             coverage,
             audit: None,
             importers: &[],
+            beside_hadoop: &[],
             consequences: &[],
             sessions: &[],
             services: &[],

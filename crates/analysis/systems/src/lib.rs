@@ -17,6 +17,7 @@ mod external;
 pub mod failures;
 pub mod fault_coverage;
 pub mod graph;
+pub mod hadoop;
 mod hbase;
 pub mod hdfs;
 mod hiveserver2;
@@ -57,6 +58,7 @@ use hadr_runner::pending::{Rule, Rules};
 use crate::integration::{Integration, RoleInfo, Service};
 
 pub use self::checks::{check, check_families, check_with, observed, sole_servers};
+pub use self::kubernetes::import::LIVENESS_TIMEOUT;
 pub use self::quorum_size::oversized_quorums;
 
 /// In registration order. A new system goes at the end.
@@ -119,7 +121,7 @@ pub const ALL: &[System] =
     &joined!(|one| std::slice::from_ref(&one.system), INTEGRATIONS[0].system);
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &joined!(|one| one.importers, hadr_import::IMPORTER);
+pub const IMPORTERS: &[Importer] = &joined!(|one| one.importers, hadoop::IMPORTER);
 
 const CONSEQUENCES: &[Rule] = &joined!(|one| one.consequences, (|_| None) as Rule);
 

@@ -13,7 +13,7 @@ use crate::host_and_port;
 use crate::inventory::hosts::NAMES_MAX;
 
 #[derive(Default)]
-pub(crate) struct Directory {
+pub struct Directory {
     hosts: BTreeMap<String, Vec<String>>,
     /// The replica counts of Kubernetes workloads, by name.
     replicas: BTreeMap<String, usize>,
@@ -22,19 +22,19 @@ pub(crate) struct Directory {
 }
 
 /// Whether the name means "this container".
-pub(crate) fn is_own_address(host: &str) -> bool {
+pub fn is_own_address(host: &str) -> bool {
     is_loopback(host) || ["", "0.0.0.0", "::"].contains(&host)
 }
 
 /// The host in an address such as `1@host:9093` or `thrift://host:9083/path`.
-pub(crate) fn host_of(address: &str) -> &str {
+pub fn host_of(address: &str) -> &str {
     let address = address.split_once("://").map_or(address, |(_, rest)| rest);
     let address = address.split('/').next().unwrap_or_default();
     host_and_port(address.rsplit('@').next().unwrap_or_default()).0
 }
 
 /// The hosts in a list of addresses.
-pub(crate) fn hosts_in(list: &str) -> impl Iterator<Item = &str> {
+pub fn hosts_in(list: &str) -> impl Iterator<Item = &str> {
     list.split([',', ';']).filter(|item| !item.trim().is_empty()).map(host_of)
 }
 
@@ -63,18 +63,18 @@ impl Directory {
     }
 
     /// The hosts of the containers that have this name.
-    pub(crate) fn resolve(&self, name: &str) -> &[String] {
+    pub fn resolve(&self, name: &str) -> &[String] {
         let name = name.trim().to_lowercase();
         let label = name.split('.').next().filter(|_| !is_address(&name));
         self.hosts.get(&name).or_else(|| self.hosts.get(label?)).map_or(&[], Vec::as_slice)
     }
 
-    pub(crate) fn is_name_of(&self, name: &str, host: &str) -> bool {
+    pub fn is_name_of(&self, name: &str, host: &str) -> bool {
         self.resolve(name) == [host]
     }
 
     /// Lists the replicas in place of each name that stands for several.
-    pub(crate) fn expand(&self, list: &str) -> String {
+    pub fn expand(&self, list: &str) -> String {
         // ZooKeeper's chroot follows the last address.
         let end = if list.contains("://") { None } else { list.find('/') };
         let (addresses, chroot) = list.split_at(end.unwrap_or(list.len()));
@@ -93,7 +93,7 @@ impl Directory {
 
     /// Rejects a member of a quorum that its StatefulSet does not start. It would be simulated as a
     /// working server.
-    pub(crate) fn check_members(&self, list: &Value) -> Result<(), Diagnostic> {
+    pub fn check_members(&self, list: &Value) -> Result<(), Diagnostic> {
         for host in hosts_in(&list.text).filter(|host| self.resolve(host).is_empty()) {
             let pod = host.split('.').next().unwrap_or_default();
             if let Some((name, index)) = pod.rsplit_once('-')

@@ -10,9 +10,9 @@ use crate::formats::yaml;
 use crate::formats::yaml::Content;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Node {
+pub struct Node {
     /// The position of the value, or of its key if it has one.
-    pub(crate) place: Place,
+    pub place: Place,
     /// Compose's `!reset` and `!override` discard what earlier files set.
     pub(crate) replaces: bool,
     /// `!reset` also discards its own value.
@@ -33,19 +33,19 @@ enum Value {
 
 impl Node {
     /// The value of a key, unless it is null.
-    pub(crate) fn get(&self, key: &str) -> Option<&Node> {
+    pub fn get(&self, key: &str) -> Option<&Node> {
         self.entry(key).filter(|node| !matches!(node.value, Value::Null))
     }
 
-    pub(crate) fn entry(&self, key: &str) -> Option<&Node> {
+    pub fn entry(&self, key: &str) -> Option<&Node> {
         if let Value::Mapping(entries) = &self.value { entries.get(key) } else { None }
     }
 
-    pub(crate) fn at(&self, path: &[&str]) -> Option<&Node> {
+    pub fn at(&self, path: &[&str]) -> Option<&Node> {
         path.iter().try_fold(self, |node, key| node.get(key))
     }
 
-    pub(crate) fn text(&self) -> Option<&str> {
+    pub fn text(&self) -> Option<&str> {
         if let Value::Scalar(text, _) = &self.value { Some(text) } else { None }
     }
 
@@ -63,7 +63,7 @@ impl Node {
     }
 
     /// The scalar at `path`, or an empty string.
-    pub(crate) fn text_at(&self, path: &[&str]) -> &str {
+    pub fn text_at(&self, path: &[&str]) -> &str {
         self.at(path).and_then(Node::text).unwrap_or_default()
     }
 
@@ -80,20 +80,17 @@ impl Node {
         if let Value::List(items) = &self.value { items } else { &[] }
     }
 
-    pub(crate) fn items_at(&self, path: &[&str]) -> &[Node] {
+    pub fn items_at(&self, path: &[&str]) -> &[Node] {
         self.at(path).map_or(&[], Node::items)
     }
 
     /// The entries of a mapping, by key.
-    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &Node)> {
+    pub fn entries(&self) -> impl Iterator<Item = (&str, &Node)> {
         let entries = if let Value::Mapping(entries) = &self.value { Some(entries) } else { None };
         entries.into_iter().flatten().map(|(key, node)| (key.as_str(), node))
     }
 
-    pub(crate) fn entries_at(
-        &self,
-        path: &[&str],
-    ) -> impl Iterator<Item = (&str, &Node)> + use<'_> {
+    pub fn entries_at(&self, path: &[&str]) -> impl Iterator<Item = (&str, &Node)> + use<'_> {
         self.at(path).into_iter().flat_map(Node::entries)
     }
 }

@@ -10,18 +10,18 @@ use super::service::{Platform, Service, Value, plain_name};
 
 /// The container images of one system.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Images {
+pub struct Images {
     /// The names of the mounted files that their daemons may read.
-    pub(crate) mounted_files: &'static [&'static str],
+    pub mounted_files: &'static [&'static str],
     /// The services that run them.
-    pub(crate) find: fn(&[Service]) -> Vec<&Service>,
+    pub find: fn(&[Service]) -> Vec<&Service>,
     /// Generates the files of those services.
-    pub(crate) add: fn(&[Service], &mut Output<'_>) -> Result<(), Diagnostic>,
+    pub add: fn(&[Service], &mut Output<'_>) -> Result<(), Diagnostic>,
 }
 
 /// The services that `recognise` accepts. In one pod, it prefers an image that `is_known`, since
 /// a sidecar may share the daemon's variables and volumes.
-pub(crate) fn select<T>(
+pub fn select<T>(
     services: &[Service],
     recognise: impl Fn(&Service) -> Option<T>,
     is_known: impl Fn(&Service) -> bool,
@@ -36,12 +36,12 @@ pub(crate) fn select<T>(
     found
 }
 
-pub(crate) fn services_of<'a, T>(found: &[(&'a Service, T)]) -> Vec<&'a Service> {
+pub fn services_of<'a, T>(found: &[(&'a Service, T)]) -> Vec<&'a Service> {
     found.iter().map(|(service, _)| *service).collect()
 }
 
 /// Notes an image that is not one of those whose entry script hadr follows.
-pub(crate) fn note_unknown_image(service: &Service, output: &mut Output<'_>) {
+pub fn note_unknown_image(service: &Service, output: &mut Output<'_>) {
     let note = "assuming an unknown image reads its variables and files like the common ones, in";
     output.remark(&service.place, note, &service.label);
 }
@@ -56,7 +56,7 @@ pub(super) fn add(services: &[Service], output: &mut Output<'_>) -> Result<(), D
 }
 
 /// Requires a container for each voter, or lists the voter as assumed.
-pub(crate) fn check_quorum(
+pub fn check_quorum(
     role: &'static str,
     lists: &[&Value],
     output: &mut Output<'_>,
@@ -75,7 +75,7 @@ pub(crate) fn check_quorum(
 }
 
 /// Notes a server that a setting names, but that is in none of the files.
-pub(crate) fn note_outside(setting: &Value, host: &str, output: &mut Output<'_>) {
+pub fn note_outside(setting: &Value, host: &str, output: &mut Output<'_>) {
     // Anything but a plain name may be part of a password.
     if plain_name(host) == host && !is_own_address(host) {
         let note = "assuming servers that no container has run elsewhere";

@@ -21,11 +21,11 @@ const ITEM_BYTES: usize = 128;
 
 /// A file, or a file inside a YAML document.
 #[derive(Debug)]
-pub(crate) struct Text {
-    pub(crate) text: String,
-    pub(crate) excerpt: Excerpt,
+pub struct Text {
+    pub text: String,
+    pub excerpt: Excerpt,
     /// The path of a file that stands alone.
-    pub(crate) path: Option<String>,
+    pub path: Option<String>,
     line_ends: Vec<usize>,
 }
 
@@ -47,18 +47,18 @@ impl Text {
     }
 
     /// Moves a parser's error in this text to the user's file.
-    pub(crate) fn diagnostic(&self, error: SpannedError) -> Diagnostic {
+    pub fn diagnostic(&self, error: SpannedError) -> Diagnostic {
         let hint = error.hint.as_deref().unwrap_or("correct this file");
         self.place(error.place.offset).error(&*error.claim, hint)
     }
 
     /// The start of the line that contains a byte offset.
-    pub(crate) fn place(&self, offset: usize) -> Place {
+    pub fn place(&self, offset: usize) -> Place {
         self.excerpt.place(self.line_ends.partition_point(|end| *end < offset) + 1, 1)
     }
 }
 
-pub(crate) struct Loader<'a> {
+pub struct Loader<'a> {
     pub(crate) systems: Systems,
     reader: &'a dyn FileReader,
     files: RefCell<BTreeMap<String, Result<Rc<Text>, Diagnostic>>>,
@@ -81,7 +81,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Counts an item of `bytes` towards the limit.
-    pub(crate) fn charge(&self, bytes: usize, place: &Place) -> Result<(), Diagnostic> {
+    pub fn charge(&self, bytes: usize, place: &Place) -> Result<(), Diagnostic> {
         self.expanded_bytes.set(self.expanded_bytes.get() + ITEM_BYTES + bytes);
         if EXPANDED_BYTES_MAX < self.expanded_bytes.get() {
             let message =
@@ -97,7 +97,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Reads the file that is named at `place`. `None` if it is missing, or is on the Docker host.
-    pub(crate) fn read(&self, name: &str, place: &Place) -> Result<Option<Rc<Text>>, Diagnostic> {
+    pub fn read(&self, name: &str, place: &Place) -> Result<Option<Rc<Text>>, Diagnostic> {
         self.charge(name.len(), place)?;
         if name.starts_with(['/', '~', '$', '\\']) || name.contains(char::is_control) {
             return Ok(None);

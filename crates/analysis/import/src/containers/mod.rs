@@ -2,21 +2,21 @@
 //!
 //! `compose` and `kubernetes` turn a platform's definitions into services. Each system's `Images`
 //! apply their entry scripts to them, and its `Operator` does the same for custom resources. The
-//! ordinary readers then import the generated files, and [`Origins`] maps their lines back to the
+//! ordinary readers then import the generated files, and `Origins` maps their lines back to the
 //! user's.
 
 mod compose;
-pub(crate) mod dns;
-pub(crate) mod document;
-pub(crate) mod images;
-pub(crate) mod kubernetes;
-pub(crate) mod loader;
-pub(crate) mod origins;
-pub(crate) mod output;
+pub mod dns;
+pub mod document;
+pub mod images;
+pub mod kubernetes;
+pub mod loader;
+pub mod origins;
+pub mod output;
 mod recognise;
-pub(crate) mod service;
-pub(crate) mod settings;
-pub(crate) mod spelling;
+pub mod service;
+pub mod settings;
+pub mod spelling;
 
 use std::collections::BTreeSet;
 
@@ -40,7 +40,7 @@ use crate::inventory::coverage::UnassessedService;
 use crate::inventory::{Basis, Facts, Fate, Inventory, Location, unassessed};
 
 /// The remedy for a value that comes from outside the files.
-pub(crate) const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable in .env or pass the \
+pub const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable in .env or pass the \
      output of `docker compose config`";
 
 /// A file that [`kind_of`] recognised.
@@ -54,29 +54,29 @@ pub(crate) struct ContainerFile {
     pub(crate) is_given: bool,
 }
 
-pub(crate) struct GeneratedFile {
-    pub(crate) path: String,
+pub struct GeneratedFile {
+    pub path: String,
     /// `None` for an entry of a ConfigMap, which is recognised like any other file.
-    pub(crate) flag: Option<FileFlag>,
+    pub flag: Option<FileFlag>,
     /// `None` if the path is that of a mounted file, which is read unchanged.
-    pub(crate) text: Option<String>,
+    pub text: Option<String>,
 }
 
 /// One replica of a service.
 #[derive(Clone, Debug)]
-pub(crate) struct Container {
-    pub(crate) role: &'static str,
+pub struct Container {
+    pub role: &'static str,
     /// Its host, followed by its other names.
-    pub(crate) names: Vec<String>,
+    pub names: Vec<String>,
     /// The machine to which it is bound.
-    pub(crate) node: Option<String>,
-    pub(crate) at: Location,
+    pub node: Option<String>,
+    pub at: Location,
     /// The Kubernetes workload, whose pods have its name and a number.
     pub(crate) workload: Option<String>,
     /// The normalised paths of the user's files and folders that it mounts.
     mounts: Vec<String>,
     /// The value of MySQL's `--server-id` in its command.
-    pub(crate) server_id: Option<u32>,
+    pub server_id: Option<u32>,
 }
 
 /// A daemon whose data does not outlive its container.
@@ -89,7 +89,7 @@ pub(crate) struct EphemeralStorage {
 
 impl Container {
     /// Whether it mounts this file, or a folder above it.
-    pub(crate) fn mounts(&self, path: &str) -> bool {
+    pub fn mounts(&self, path: &str) -> bool {
         let path = loader::normalise(path);
         let is_below = |rest: &str| rest.is_empty() || rest.starts_with('/');
         self.mounts.iter().any(|mount| path.strip_prefix(mount).is_some_and(is_below))
@@ -101,22 +101,22 @@ impl Container {
 
 /// What containers reveal, but the generated files cannot express.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ContainerFacts {
+pub struct ContainerFacts {
     pub(crate) origins: Origins,
     /// Each container's host, followed by its other names.
-    pub(crate) aliases: Vec<Vec<String>>,
+    pub aliases: Vec<Vec<String>>,
     /// The roles of which every server has a file, so that none is to be assumed.
-    pub(crate) complete_roles: BTreeSet<&'static str>,
-    pub(crate) containers: Vec<Container>,
+    pub complete_roles: BTreeSet<&'static str>,
+    pub containers: Vec<Container>,
     pub(crate) ephemeral: Vec<EphemeralStorage>,
     /// What is assumed about the hosts of the imported containers.
     placement: Option<&'static str>,
     /// The same for the others, which count only if the settings name them.
     placement_of_others: Option<&'static str>,
     /// The role and host of each server that the settings need, but that no container runs.
-    pub(crate) unseen: Vec<(&'static str, String)>,
-    pub(crate) node_managers: Vec<(String, SourcePos)>,
-    pub(crate) hive_servers: Vec<(String, SourcePos)>,
+    pub unseen: Vec<(&'static str, String)>,
+    pub node_managers: Vec<(String, SourcePos)>,
+    pub hive_servers: Vec<(String, SourcePos)>,
 }
 
 impl ContainerFacts {
@@ -138,15 +138,15 @@ impl ContainerFacts {
 }
 
 #[derive(Default)]
-pub(crate) struct Expansion {
-    pub(crate) files: Vec<GeneratedFile>,
+pub struct Expansion {
+    pub files: Vec<GeneratedFile>,
     /// The differing files of further containers, each with its text unless it is mounted.
     pub(crate) copies: Vec<(FileCopy, Option<String>)>,
     /// The normalised paths of the files that the imported containers mount.
     mounted: BTreeSet<String>,
-    pub(crate) facts: ContainerFacts,
-    pub(crate) targets: Vec<Target>,
-    pub(crate) notes: Vec<String>,
+    pub facts: ContainerFacts,
+    pub targets: Vec<Target>,
+    pub notes: Vec<String>,
     /// The normalised paths of the `env_file`s of the imported services.
     pub(crate) variable_files: BTreeSet<String>,
     /// The errors of the files that were found in a folder, and are skipped.

@@ -15,9 +15,9 @@ pub const NEXT_FILE: &str = "<next file>";
 
 /// A position in one of the user's files. Lines and columns start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Place {
-    pub(crate) file: Arc<str>,
-    pub(crate) line: usize,
+pub struct Place {
+    pub file: Arc<str>,
+    pub line: usize,
     pub(crate) column: usize,
 }
 
@@ -26,7 +26,7 @@ impl Place {
         Place { file: file.into(), line: 1, column: 1 }
     }
 
-    pub(crate) fn error(&self, message: impl Into<String>, hint: &str) -> Diagnostic {
+    pub fn error(&self, message: impl Into<String>, hint: &str) -> Diagnostic {
         let (line, column, hint) = (self.line, self.column, Some(hint.to_string()));
         Diagnostic { line, column, hint, ..Diagnostic::of_file(&self.file, message) }
     }
@@ -35,21 +35,21 @@ impl Place {
         Location { file: self.file.to_string(), line: self.line }
     }
 
-    pub(crate) fn note(&self, note: &str) -> String {
+    pub fn note(&self, note: &str) -> String {
         format!("{}:{}: {note}", self.file, self.line)
     }
 }
 
 /// Where the text of a whole file, or of a file inside a YAML document, begins.
 #[derive(Clone, Debug)]
-pub(crate) struct Excerpt {
-    pub(crate) start: Place,
+pub struct Excerpt {
+    pub start: Place,
     /// Whether each line of the text is a line of the user's file. A quoted string's are not.
     pub(crate) keeps_lines: bool,
 }
 
 impl Excerpt {
-    pub(crate) fn place(&self, line: usize, column: usize) -> Place {
+    pub fn place(&self, line: usize, column: usize) -> Place {
         let mut place = self.start.clone();
         if self.keeps_lines {
             place.line += line.saturating_sub(1);

@@ -14,40 +14,40 @@ use super::{EphemeralStorage, Expansion, GeneratedFile};
 use crate::ARCHIVE_SEPARATOR;
 use crate::discover::copies::{FileCopy, Usage};
 use crate::formats::{text, xml};
+use crate::hadoop::SHARED_EDITS;
+use crate::hadoop::flags::{ENV_FILE, REGIONSERVERS, WORKERS, YARN_SITE};
 use crate::importer::display::{file_name, name_list};
 use crate::importer::inputs::FileFlag;
 use crate::importer::secrets::{key_without_value, mentions_secret};
-use crate::systems::hadoop::flags::{ENV_FILE, REGIONSERVERS, WORKERS, YARN_SITE};
-use crate::systems::hdfs::SHARED_EDITS;
 
 /// The width of a list of names in a note.
 pub(crate) const LIST_WIDTH: usize = 1_000;
 
 /// A file that is to be generated.
-pub(crate) struct NewFile<'a> {
-    pub(crate) flag: FileFlag,
+pub struct NewFile<'a> {
+    pub flag: FileFlag,
     /// The container or resource that it belongs to.
-    pub(crate) owner: &'a str,
-    pub(crate) place: &'a Place,
-    pub(crate) name: &'a str,
-    pub(crate) format: Format,
+    pub owner: &'a str,
+    pub place: &'a Place,
+    pub name: &'a str,
+    pub format: Format,
 }
 
-pub(crate) struct Output<'a> {
-    pub(crate) loader: &'a Loader<'a>,
-    pub(crate) directory: Directory,
-    pub(crate) expansion: Expansion,
+pub struct Output<'a> {
+    pub loader: &'a Loader<'a>,
+    pub directory: Directory,
+    pub expansion: Expansion,
     /// The paths and flags of the ordinary files that no imported container mounts.
-    pub(crate) others: Vec<(&'a str, &'static str)>,
+    pub others: Vec<(&'a str, &'static str)>,
     /// The labels and positions of the services and resources that are imported.
-    pub(crate) handled: BTreeSet<(String, Place)>,
+    pub handled: BTreeSet<(String, Place)>,
     /// The first position of each kind of remark, and the names that it concerns.
     remarks: BTreeMap<&'static str, (Place, BTreeSet<String>)>,
     /// The notes on placement that have been added.
     platforms: BTreeSet<&'static str>,
 }
 
-pub(crate) fn generated_path(place: &Place, owner: &str, name: &str) -> String {
+pub fn generated_path(place: &Place, owner: &str, name: &str) -> String {
     format!("{}{ARCHIVE_SEPARATOR}{owner}/{name}", place.file)
 }
 
@@ -68,19 +68,19 @@ impl<'a> Output<'a> {
         Output { loader, directory, expansion, others, handled, remarks, platforms }
     }
 
-    pub(crate) fn note(&mut self, place: &Place, note: &str) {
+    pub fn note(&mut self, place: &Place, note: &str) {
         self.expansion.notes.push(place.note(note));
     }
 
     /// Adds a name to the list at the end of a note, which is shown once.
-    pub(crate) fn remark(&mut self, place: &Place, note: &'static str, name: &str) {
+    pub fn remark(&mut self, place: &Place, note: &'static str, name: &str) {
         let entry = self.remarks.entry(note).or_insert_with(|| (place.clone(), BTreeSet::new()));
         entry.1.insert(name.to_string());
     }
 
     /// Whether ordinary files already describe the system that `flags` belong to. They are then
     /// preferred, because merging two descriptions would give a cluster that does not exist.
-    pub(crate) fn is_described(&mut self, flags: &[FileFlag], label: &str, place: &Place) -> bool {
+    pub fn is_described(&mut self, flags: &[FileFlag], label: &str, place: &Place) -> bool {
         let Some((path, _)) =
             self.others.iter().find(|(_, name)| flags.iter().any(|it| it.name == *name))
         else {
@@ -140,17 +140,17 @@ impl<'a> Output<'a> {
     }
 
     /// States that each replica of a service runs `role`.
-    pub(crate) fn add_containers(&mut self, role: &'static str, service: &Service) {
+    pub fn add_containers(&mut self, role: &'static str, service: &Service) {
         self.expansion.facts.containers.extend(service.containers(role));
     }
 
     /// The path of the file that was added last.
-    pub(crate) fn last_path(&self) -> String {
+    pub fn last_path(&self) -> String {
         self.expansion.files.last().map(|file| file.path.clone()).unwrap_or_default()
     }
 
     /// Turns the file that was added last into a copy, which is checked but not simulated.
-    pub(crate) fn demote_to_copy(&mut self, owner: &Service, usage: Usage) {
+    pub fn demote_to_copy(&mut self, owner: &Service, usage: Usage) {
         let Some(GeneratedFile { path, flag: Some(flag), text }) = self.expansion.files.pop()
         else {
             return;
@@ -164,7 +164,7 @@ impl<'a> Output<'a> {
     }
 
     /// Decides whether to import the services of one system.
-    pub(crate) fn accept(
+    pub fn accept(
         &mut self,
         flags: &[FileFlag],
         services: &[&Service],
@@ -199,7 +199,7 @@ impl<'a> Output<'a> {
         Ok(true)
     }
 
-    pub(crate) fn note_placement(&mut self, platform: Platform, place: &Place) {
+    pub fn note_placement(&mut self, platform: Platform, place: &Place) {
         let Some((placement, note)) = platform.placement() else { return };
         self.expansion.facts.placement.get_or_insert(placement);
         // It comes first, since it qualifies every result.
@@ -209,18 +209,18 @@ impl<'a> Output<'a> {
     }
 
     /// Lists something as not assessed, which unlike a note appears in the headline.
-    pub(crate) fn leave_out(&mut self, place: &Place, name: String) {
+    pub fn leave_out(&mut self, place: &Place, name: String) {
         self.expansion.omissions.push((place.clone(), name));
     }
 
     /// Reports a daemon whose data, in `folders`, does not outlive its container.
-    pub(crate) fn check_storage(&mut self, role: &'static str, service: &Service, folders: &str) {
+    pub fn check_storage(&mut self, role: &'static str, service: &Service, folders: &str) {
         if service.loses(folders) {
             self.note_ephemeral(role, &service.place, &service.label);
         }
     }
 
-    pub(crate) fn note_ephemeral(&mut self, role: &'static str, place: &Place, label: &str) {
+    pub fn note_ephemeral(&mut self, role: &'static str, place: &Place, label: &str) {
         let storage = EphemeralStorage { role, label: label.to_string(), at: place.location() };
         self.expansion.facts.ephemeral.push(storage);
         let note =
@@ -230,24 +230,20 @@ impl<'a> Output<'a> {
     }
 
     /// Notes settings that hadr cannot see.
-    pub(crate) fn check_script(&mut self, service: &Service) {
+    pub fn check_script(&mut self, service: &Service) {
         if service.has_script() {
             let note = "start-up scripts are not run; assuming they change no other setting in";
             self.remark(&service.place, note, &service.label);
         }
     }
 
-    pub(crate) fn add_target(&mut self, file: &'static str, service: &Service, form: Form) {
+    pub fn add_target(&mut self, file: &'static str, service: &Service, form: Form) {
         let (owner, place) = (service.label.clone(), service.place.clone());
         self.expansion.targets.push(Target { file, owner, place, form });
     }
 
     /// Generates a file, and returns its path.
-    pub(crate) fn add(
-        &mut self,
-        file: &NewFile<'_>,
-        settings: &Settings,
-    ) -> Result<String, Diagnostic> {
+    pub fn add(&mut self, file: &NewFile<'_>, settings: &Settings) -> Result<String, Diagnostic> {
         let mut lines = vec![file.place.clone()];
         for (key, value) in &settings.0 {
             self.loader.charge(key.len() + value.text.len(), &value.place)?;
@@ -260,7 +256,7 @@ impl<'a> Output<'a> {
     }
 
     /// Adds a file that keeps the lines of `source`. Without a flag, it has yet to be recognised.
-    pub(crate) fn add_copy(
+    pub fn add_copy(
         &mut self,
         path: &str,
         flag: Option<FileFlag>,

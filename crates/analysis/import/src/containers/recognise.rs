@@ -7,9 +7,9 @@ use super::document::Node;
 use super::origins::Place;
 use crate::formats::kubernetes_secrets::defines_secret;
 use crate::formats::{templates, text};
+use crate::hadoop::variables::setting_of;
 use crate::importer::Systems;
 use crate::importer::display::file_name;
-use crate::systems::hadoop::variables::setting_of;
 
 /// A file without any of these kinds, or of an importer's, describes no daemon that is read.
 const KINDS: [&str; 6] = ["ConfigMap", "StatefulSet", "Deployment", "DaemonSet", "Service", "List"];

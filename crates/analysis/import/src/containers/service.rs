@@ -12,22 +12,22 @@ use crate::importer::display::file_name;
 use crate::inventory::hosts::NAMES_MAX;
 
 /// Stand for a replica's name and number in a value that all replicas share.
-pub(crate) const POD_NAME: &str = "${pod name}";
+pub const POD_NAME: &str = "${pod name}";
 pub(crate) const POD_INDEX: &str = "${pod index}";
 
 /// The value of a variable or setting.
 #[derive(Clone, Debug)]
-pub(crate) struct Value {
-    pub(crate) text: String,
-    pub(crate) place: Place,
+pub struct Value {
+    pub text: String,
+    pub place: Place,
     /// Whether the text keeps a `${NAME}` whose value is not in the files.
-    pub(crate) is_unresolved: bool,
+    pub is_unresolved: bool,
     /// Whether it has the default from a `${NAME:-default}`.
     pub(crate) is_default: bool,
 }
 
 impl Value {
-    pub(crate) fn new(text: impl Into<String>, place: &Place) -> Value {
+    pub fn new(text: impl Into<String>, place: &Place) -> Value {
         Value { text: text.into(), place: place.clone(), is_unresolved: false, is_default: false }
     }
 
@@ -35,13 +35,13 @@ impl Value {
         Value { is_unresolved: true, ..Value::new("${unknown}", place) }
     }
 
-    pub(crate) fn with_text(&self, text: impl Into<String>) -> Value {
+    pub fn with_text(&self, text: impl Into<String>) -> Value {
         Value { text: text.into(), place: self.place.clone(), ..*self }
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Platform {
+pub enum Platform {
     Compose,
     Kubernetes,
     /// Variables that no container in the files uses.
@@ -66,41 +66,41 @@ impl Platform {
 }
 
 #[derive(Debug)]
-pub(crate) struct Service {
-    pub(crate) platform: Platform,
-    pub(crate) name: String,
+pub struct Service {
+    pub platform: Platform,
+    pub name: String,
     /// For messages, such as `service kafka1` or `StatefulSet kafka`.
-    pub(crate) label: String,
-    pub(crate) place: Place,
+    pub label: String,
+    pub place: Place,
     /// Without its tag. Empty for an image that is built from source.
-    pub(crate) image: String,
+    pub image: String,
     /// The number at the start of the image's tag.
-    pub(crate) major_version: Option<u32>,
+    pub major_version: Option<u32>,
     /// The words of the entry point and its arguments, if they replace the image's.
-    pub(crate) command: Vec<Value>,
+    pub command: Vec<Value>,
     pub(crate) has_init_container: bool,
-    pub(crate) variables: BTreeMap<String, Value>,
+    pub variables: BTreeMap<String, Value>,
     /// The mounted configuration files, by name.
-    pub(crate) files: BTreeMap<String, Rc<Text>>,
+    pub files: BTreeMap<String, Rc<Text>>,
     /// The paths of its `env_file`s.
     pub(crate) variable_files: Vec<String>,
     /// The normalised paths of the sources of its bind mounts.
     pub(crate) mounts: Vec<String>,
     /// The folders whose contents outlive the container.
-    pub(crate) volumes: Vec<String>,
+    pub volumes: Vec<String>,
     /// The folders that are in memory.
     pub(crate) memory_folders: Vec<String>,
     /// The node to which all its replicas are bound.
-    pub(crate) node: Option<String>,
+    pub node: Option<String>,
     /// One for each replica.
-    pub(crate) hosts: Vec<String>,
+    pub hosts: Vec<String>,
     /// Whether it runs on every node, of which the files do not give the number.
     pub(crate) is_on_every_node: bool,
     /// Other DNS names and addresses of all its replicas.
-    pub(crate) aliases: Vec<String>,
+    pub aliases: Vec<String>,
     /// An error and notes that matter only if the service is imported.
     pub(crate) problem: Option<Diagnostic>,
-    pub(crate) notes: Vec<String>,
+    pub notes: Vec<String>,
 }
 
 impl Service {
@@ -160,7 +160,7 @@ impl Service {
     }
 
     /// The last part of the image's name, such as `cp-kafka`.
-    pub(crate) fn image_name(&self) -> &str {
+    pub fn image_name(&self) -> &str {
         file_name(&self.image)
     }
 
@@ -212,18 +212,18 @@ impl Service {
         exported.into_iter().for_each(|(name, value)| self.set_variable(&name, value));
     }
 
-    pub(crate) fn runs(&self, programs: &[&str]) -> bool {
+    pub fn runs(&self, programs: &[&str]) -> bool {
         let is_listed = |name: &str| programs.iter().any(|program| name.starts_with(program));
         self.command.iter().any(|word| is_listed(file_name(&word.text)))
     }
 
     /// Whether something other than the image's entry point may change the settings.
-    pub(crate) fn has_script(&self) -> bool {
+    pub fn has_script(&self) -> bool {
         self.has_init_container || !self.command.is_empty()
     }
 
     /// The `key=value` lines that its script writes, with `echo` or as the replacement of a `sed`.
-    pub(crate) fn written_settings(&self) -> impl Iterator<Item = (String, Value)> {
+    pub fn written_settings(&self) -> impl Iterator<Item = (String, Value)> {
         self.command.iter().filter_map(|word| {
             let substitution = word.text.strip_prefix('s').and_then(|rest| {
                 let delimiter = rest.chars().next().filter(|c| "/|#@".contains(*c))?;
@@ -238,25 +238,25 @@ impl Service {
     }
 
     /// A variable that is set and not empty.
-    pub(crate) fn variable(&self, name: &str) -> Option<&Value> {
+    pub fn variable(&self, name: &str) -> Option<&Value> {
         self.variables.get(name).filter(|value| !value.text.trim().is_empty())
     }
 
     /// The variables that start with `prefix`, without it.
-    pub(crate) fn prefixed(&self, prefix: &str) -> impl Iterator<Item = (&str, &Value)> {
+    pub fn prefixed(&self, prefix: &str) -> impl Iterator<Item = (&str, &Value)> {
         self.variables.iter().filter_map(move |(name, value)| {
             Some((name.strip_prefix(prefix).filter(|rest| !rest.is_empty())?, value))
         })
     }
 
     /// The first of these files that is mounted.
-    pub(crate) fn file(&self, names: &[&str]) -> Option<&Rc<Text>> {
+    pub fn file(&self, names: &[&str]) -> Option<&Rc<Text>> {
         names.iter().find_map(|name| self.files.get(*name))
     }
 
     /// Whether a restart or a replacement of the container empties one of the folders in a list.
     /// Without a list, the folders are unknown.
-    pub(crate) fn loses(&self, folders: &str) -> bool {
+    pub fn loses(&self, folders: &str) -> bool {
         let is_pod = self.platform == Platform::Kubernetes;
         let is_lost = |folder: &str| {
             // A DataNode's folder may start with its storage type. A RAM disk is only a cache.
@@ -278,7 +278,7 @@ impl Service {
     }
 
     /// Renames the temporary folders in a list that are on a volume, since they are permanent.
-    pub(crate) fn on_volumes(&self, folders: &str) -> String {
+    pub fn on_volumes(&self, folders: &str) -> String {
         let rename = |folder: &str| {
             let path = folder.trim().trim_start_matches("file:").trim_start_matches('/');
             let is_temporary = ["tmp", "var/tmp"].iter().any(|root| path.starts_with(root));
@@ -297,14 +297,14 @@ fn is_inside(path: &str, folder: &str) -> bool {
 }
 
 /// Splits a command line as a shell does, or else at spaces.
-pub(crate) fn split_words(line: &Value) -> Vec<Value> {
+pub fn split_words(line: &Value) -> Vec<Value> {
     let words = shlex::split(&line.text)
         .unwrap_or_else(|| line.text.split_whitespace().map(String::from).collect());
     words.iter().map(|word| line.with_text(word.trim_end_matches(';'))).collect()
 }
 
 /// Reads `NAME=value` in a script. A value that the shell would compute is unresolved.
-pub(crate) fn assignment(word: &Value) -> Option<(&str, Value)> {
+pub fn assignment(word: &Value) -> Option<(&str, Value)> {
     let (name, text) = word.text.split_once('=')?;
     let is_computed = text.replace(POD_NAME, "").replace(POD_INDEX, "").contains(['$', '`']);
     let value = Value { is_unresolved: false, ..word.with_text(text) };
@@ -312,13 +312,13 @@ pub(crate) fn assignment(word: &Value) -> Option<(&str, Value)> {
 }
 
 /// Makes a name safe as a host name, in a path and in a message.
-pub(crate) fn plain_name(name: &str) -> String {
+pub fn plain_name(name: &str) -> String {
     let plain = |c: char| if c.is_ascii_alphanumeric() || "._-".contains(c) { c } else { '-' };
     let name = String::from_iter(name.trim_matches(['.', '_']).chars().take(120).map(plain));
     if name.is_empty() { "unnamed".to_string() } else { name }
 }
 
-pub(crate) fn replica_count(text: &str, place: &Place) -> Result<usize, Diagnostic> {
+pub fn replica_count(text: &str, place: &Place) -> Result<usize, Diagnostic> {
     let hint = format!("expected a number from 0 to {NAMES_MAX}");
     let count = text.trim().parse().ok().filter(|count| *count <= NAMES_MAX);
     count.ok_or_else(|| match text.contains('$') {

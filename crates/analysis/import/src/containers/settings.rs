@@ -12,7 +12,7 @@ use crate::importer::display::one_line;
 pub(crate) const SETTINGS_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Format {
+pub enum Format {
     Properties,
     Xml,
     Yaml,
@@ -21,9 +21,9 @@ pub(crate) enum Format {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Settings(pub(crate) Vec<(String, Value)>);
+pub struct Settings(pub Vec<(String, Value)>);
 
-pub(crate) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic> {
+pub fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic> {
     let message = format!("a container has more than {SETTINGS_MAX} settings");
     let error = || place.error(message, "remove those of unrelated programs");
     (count <= SETTINGS_MAX).then_some(()).ok_or_else(error)
@@ -31,7 +31,7 @@ pub(crate) fn check_count(count: usize, place: &Place) -> Result<(), Diagnostic>
 
 impl Settings {
     /// Reads Java properties. Repeated keys are kept, so that they are reported.
-    pub(crate) fn of_properties(file: &Text) -> Result<Settings, Diagnostic> {
+    pub fn of_properties(file: &Text) -> Result<Settings, Diagnostic> {
         let lines = crate::formats::properties::read(0, &file.text)
             .map_err(|error| file.diagnostic(error))?;
         check_count(lines.len(), &file.excerpt.start)?;
@@ -45,40 +45,40 @@ impl Settings {
     }
 
     /// The last value of a key, unless it is empty.
-    pub(crate) fn get(&self, key: &str) -> Option<&Value> {
+    pub fn get(&self, key: &str) -> Option<&Value> {
         let value = self.0.iter().rfind(|(own, _)| own == key).map(|(_, value)| value);
         value.filter(|value| !value.text.trim().is_empty())
     }
 
     /// The value of a key, or an empty string.
-    pub(crate) fn text(&self, key: &str) -> &str {
+    pub fn text(&self, key: &str) -> &str {
         self.get(key).map_or("", |value| value.text.trim())
     }
 
-    pub(crate) fn remove(&mut self, key: &str) {
+    pub fn remove(&mut self, key: &str) {
         self.0.retain(|(own, _)| own != key);
     }
 
-    pub(crate) fn set(&mut self, key: &str, value: Value) {
+    pub fn set(&mut self, key: &str, value: Value) {
         self.remove(key);
         self.0.push((key.to_string(), value));
     }
 
     /// Sets a value that the image or operator supplies unless the user does.
-    pub(crate) fn set_default(&mut self, key: &str, text: &str, place: &Place) {
+    pub fn set_default(&mut self, key: &str, text: &str, place: &Place) {
         if self.get(key).is_none() {
             self.set(key, Value::new(text, place));
         }
     }
 
-    pub(crate) fn change(&mut self, key: &str, change: impl Fn(&str) -> String) {
+    pub fn change(&mut self, key: &str, change: impl Fn(&str) -> String) {
         for (_, value) in self.0.iter_mut().filter(|(own, _)| own == key) {
             value.text = change(&value.text);
         }
     }
 
     /// The settings of the replica with this number and host.
-    pub(crate) fn of_replica(
+    pub fn of_replica(
         &self,
         index: usize,
         host: &str,

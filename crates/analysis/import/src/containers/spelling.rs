@@ -7,7 +7,7 @@ use crate::PathImport;
 
 /// How a container or resource takes the settings of one file.
 #[derive(Clone, Debug)]
-pub(crate) enum Form {
+pub enum Form {
     /// A way that is particular to an image or an operator.
     Own(Arc<dyn Spell>),
     /// A variable with the key's own name.
@@ -23,18 +23,18 @@ pub(crate) enum Form {
 }
 
 impl Form {
-    pub(crate) fn own(form: impl Spell + 'static) -> Form {
+    pub fn own(form: impl Spell + 'static) -> Form {
         Form::Own(Arc::new(form))
     }
 }
 
-pub(crate) trait Spell: std::fmt::Debug + Send + Sync {
+pub trait Spell: std::fmt::Debug + Send + Sync {
     /// The edits that give `key` a value, which has only one line.
     fn edits(&self, key: &str, value: &str) -> Vec<Edit>;
 }
 
 /// The part of a [`Spelling`] that does not depend on the container.
-pub(crate) struct Edit {
+pub struct Edit {
     section: String,
     operation: Operation,
     name: String,
@@ -42,30 +42,30 @@ pub(crate) struct Edit {
 }
 
 /// The section that holds a container's variables.
-pub(crate) const ENVIRONMENT: &str = "environment";
+pub const ENVIRONMENT: &str = "environment";
 
 impl Edit {
-    pub(crate) fn new(section: &str, operation: Operation, name: &str, value: &str) -> Edit {
+    pub fn new(section: &str, operation: Operation, name: &str, value: &str) -> Edit {
         Edit { section: section.into(), operation, name: name.into(), value: value.into() }
     }
 
-    pub(crate) fn variable(name: &str, value: &str) -> Edit {
+    pub fn variable(name: &str, value: &str) -> Edit {
         Edit::new(ENVIRONMENT, Operation::Set, name, value)
     }
 
-    pub(crate) fn unsupported(key: &str, value: &str) -> Edit {
+    pub fn unsupported(key: &str, value: &str) -> Edit {
         Edit::new("", Operation::Unsupported, key, value)
     }
 }
 
 /// A container or resource that supplies a generated file.
 #[derive(Clone, Debug)]
-pub(crate) struct Target {
+pub struct Target {
     /// The standard name of the file.
-    pub(crate) file: &'static str,
-    pub(crate) owner: String,
-    pub(crate) place: Place,
-    pub(crate) form: Form,
+    pub file: &'static str,
+    pub owner: String,
+    pub place: Place,
+    pub form: Form,
 }
 
 impl Target {

@@ -11,12 +11,11 @@ use super::select::{Candidate, inactive_content};
 use super::{Discovery, Found, recognise};
 use crate::containers::{ContainerFile, Expansion};
 use crate::formats::text;
+use crate::hadoop::environment::property_lines;
+use crate::hadoop::flags::{CORE_SITE, ENV_FILE, HDFS_SITE, HIVE_SITE};
 use crate::importer::display::name_list;
 use crate::importer::inputs::FileFlag;
 use crate::inventory::unassessed;
-use crate::systems::hadoop::environment::property_lines;
-use crate::systems::hadoop::flags::{CORE_SITE, ENV_FILE, HDFS_SITE};
-use crate::systems::hive::HIVE_SITE;
 use crate::{Inputs, PathImport, containers};
 
 impl Discovery {

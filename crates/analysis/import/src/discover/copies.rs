@@ -23,7 +23,7 @@ const PER_HOST_KEYS: [&str; 5] =
 
 /// How a copy enters the input.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Usage {
+pub enum Usage {
     /// It replaces this file.
     Instead(String),
     /// It precedes the other files of its kind.

@@ -2,10 +2,10 @@
 
 mod archive;
 mod containers;
-pub(crate) mod copies;
-pub(crate) mod recognise;
+pub mod copies;
+pub mod recognise;
 pub(crate) mod scripts;
-pub(crate) mod select;
+pub mod select;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,11 +58,11 @@ pub struct PathImport {
     /// Every file that was imported, including those that other files refer to.
     pub used: Vec<String>,
     /// The containers and resources that supply settings.
-    pub(crate) targets: Vec<Target>,
+    pub targets: Vec<Target>,
     pub skipped: Vec<SkippedFile>,
     /// The services that the import leaves out, and the servers that it assumes.
     pub coverage: Coverage,
-    pub(crate) files: Snapshot,
+    pub files: Snapshot,
     pub(crate) copies: Vec<CheckedCopy>,
     /// The contradictions in `coverage` that concern copies.
     pub(crate) copy_contradictions: Vec<Contradiction>,

@@ -6,12 +6,12 @@
 use super::select::Candidate;
 use crate::formats::kubernetes_secrets::defines_secret;
 use crate::formats::{host_files, json, kubernetes_secrets, text};
+use crate::hadoop::environment::property_lines;
+use crate::hadoop::flags::ENV_FILE;
 use crate::importer::Systems;
 use crate::importer::display::file_name;
 use crate::importer::inputs::{FileFlag, HOSTS};
 use crate::inventory;
-use crate::systems::hadoop::environment::property_lines;
-use crate::systems::hadoop::flags::ENV_FILE;
 
 /// Documents, programs, logs and key stores, which are not opened when found in a folder.
 const OTHER_EXTENSIONS: [&str; 22] = [
@@ -23,7 +23,7 @@ pub(super) const UNRELATED: &str = "not a file that hadr reads";
 
 /// What a file looks like, before its kind is known.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Syntax {
+pub enum Syntax {
     Empty,
     Binary,
     Json,
@@ -35,12 +35,12 @@ pub(crate) enum Syntax {
 
 /// A file that is to be recognised.
 #[derive(Clone, Copy)]
-pub(crate) struct Sample<'a> {
-    pub(crate) path: &'a str,
-    pub(crate) text: &'a str,
+pub struct Sample<'a> {
+    pub path: &'a str,
+    pub text: &'a str,
     /// The user named this file rather than its folder.
-    pub(crate) is_given: bool,
-    pub(crate) syntax: Syntax,
+    pub is_given: bool,
+    pub syntax: Syntax,
 }
 
 fn syntax(path: &str, text: &str, is_given: bool) -> Syntax {
@@ -73,7 +73,7 @@ pub(super) fn is_doubtful(systems: &Systems, file: &Candidate) -> bool {
 }
 
 /// Whether a word in the file's name is one of `words`, or its plural.
-pub(crate) fn is_named(path: &str, words: &[&str]) -> bool {
+pub fn is_named(path: &str, words: &[&str]) -> bool {
     let name = file_name(path).to_lowercase();
     let mut own = name.split(|c: char| !c.is_ascii_alphabetic());
     own.any(|word| words.contains(&word.strip_suffix('s').unwrap_or(word)))
@@ -164,7 +164,7 @@ fn apparent_kind(
     lists_hosts.then_some(HOSTS).ok_or(UNRELATED)
 }
 
-pub(crate) fn is_host(name: &str) -> bool {
+pub fn is_host(name: &str) -> bool {
     name.chars().all(|c| c.is_ascii_alphanumeric() || "-.:%".contains(c))
 }
 

@@ -1,7 +1,7 @@
 //! Chooses among several files of one kind.
 //!
 //! Folders hold backups, client copies and other hosts' files. Merging those would produce a
-//! configuration that no host has, so one is simulated and the others become [`FileCopy`]s.
+//! configuration that no host has, so one is simulated and the others become `FileCopy`s.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -13,24 +13,23 @@ use super::copies::{FileCopy, Usage};
 use super::recognise::{by_name, inactive_reason};
 use crate::formats::host_files::{is_loopback, read_workers};
 use crate::formats::{templates, text};
+use crate::hadoop::SHARED_EDITS;
+use crate::hadoop::flags::{
+    CORE_SITE, HDFS_SITE, HIVE_SITE, IMPALA_FLAGS, MY_CNF, PATRONI_YML, REGIONSERVERS, WORKERS,
+};
+use crate::hadoop::identity::{cluster_identity, properties};
 use crate::importer::Systems;
 use crate::importer::display::file_name;
 use crate::importer::inputs::FileFlag;
-use crate::systems::hadoop::flags::{CORE_SITE, HDFS_SITE, REGIONSERVERS, WORKERS};
-use crate::systems::hadoop::recognise::{cluster_identity, properties};
-use crate::systems::hdfs::SHARED_EDITS;
-use crate::systems::hive::HIVE_SITE;
-use crate::systems::impala::IMPALA_FLAGS;
-use crate::systems::rdbms::{MY_CNF, PATRONI_YML};
 
 /// A recognised file.
 #[derive(Clone)]
-pub(crate) struct Candidate {
-    pub(crate) path: String,
-    pub(crate) flag: FileFlag,
-    pub(crate) text: String,
+pub struct Candidate {
+    pub path: String,
+    pub flag: FileFlag,
+    pub text: String,
     /// The user named this file rather than its folder.
-    pub(super) is_given: bool,
+    pub is_given: bool,
 }
 
 impl Candidate {

@@ -16,25 +16,25 @@ const SYNTAX: &str = "expected \"address name\" or \"host /site/rack\"; a rack s
 
 /// What one line says about a host.
 #[derive(Clone, Debug)]
-pub(crate) struct HostRow {
+pub struct HostRow {
     /// Its names in lower case, starting with its address if that is given.
-    pub(crate) names: Vec<String>,
+    pub names: Vec<String>,
     /// A path such as `/site/rack`.
-    pub(crate) rack: Option<String>,
-    pub(crate) place: SourcePos,
+    pub rack: Option<String>,
+    pub place: SourcePos,
 }
 
 impl HostRow {
-    pub(crate) fn in_rack(host: &str, rack: &str, place: SourcePos) -> HostRow {
+    pub fn in_rack(host: &str, rack: &str, place: SourcePos) -> HostRow {
         HostRow { names: vec![host.to_ascii_lowercase()], rack: Some(rack.to_string()), place }
     }
 }
 
-pub(crate) fn is_address(word: &str) -> bool {
+pub fn is_address(word: &str) -> bool {
     word.split('%').next().unwrap_or_default().parse::<IpAddr>().is_ok()
 }
 
-pub(crate) fn is_loopback(host: &str) -> bool {
+pub fn is_loopback(host: &str) -> bool {
     host.starts_with("127.") || ["::1", "localhost"].contains(&host)
 }
 
@@ -114,7 +114,7 @@ fn read_topology_map(source: usize, text: &str) -> Result<Vec<HostRow>, SpannedE
 }
 
 /// Reads `workers`, `slaves` or the `dfs.hosts` file: names separated by whitespace.
-pub(crate) fn read_workers(source: usize, text: &str) -> Vec<(String, SourcePos)> {
+pub fn read_workers(source: usize, text: &str) -> Vec<(String, SourcePos)> {
     let hosts = lines(source, text, &['#']).into_iter().flat_map(|(line, place)| {
         let words = line.split('#').next().unwrap_or_default().split_whitespace();
         // The scripts pass each word to ssh, which accepts `user@host`.

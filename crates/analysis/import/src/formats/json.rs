@@ -8,7 +8,7 @@ use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, ast, parse_to_ast};
 
 /// Parses a document. Null values are omitted.
-pub(crate) fn read(source: usize, text: &str) -> Result<Node, SpannedError> {
+pub fn read(source: usize, text: &str) -> Result<Node, SpannedError> {
     let error = |offset, reason: &str| {
         SpannedError::at(SourcePos { source, offset }, format!("not valid JSON: {reason}"))
             .hint("save the complete document, without any other output")
@@ -41,11 +41,11 @@ fn node(source: usize, value: &ast::Value<'_>) -> Option<Node> {
 }
 
 /// The list under `name`, or an empty one.
-pub(crate) fn items<'a>(node: &'a Node, name: &str) -> &'a [Node] {
+pub fn items<'a>(node: &'a Node, name: &str) -> &'a [Node] {
     node.get(name).and_then(Node::list).unwrap_or_default()
 }
 
 /// The string under `name`, or an empty one.
-pub(crate) fn text<'a>(node: &'a Node, name: &str) -> &'a str {
+pub fn text<'a>(node: &'a Node, name: &str) -> &'a str {
     node.get(name).and_then(Node::text).unwrap_or_default()
 }

@@ -6,20 +6,20 @@ use crate::importer::secrets::key_without_value;
 
 /// A key-value pair and its source position.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Line {
-    pub(crate) key: String,
-    pub(crate) value: String,
-    pub(crate) place: SourcePos,
+pub struct Line {
+    pub key: String,
+    pub value: String,
+    pub place: SourcePos,
     /// Whether it was used to derive the topology.
-    pub(crate) used: bool,
+    pub used: bool,
     /// Whether the YAML value was quoted.
-    pub(crate) is_quoted: bool,
+    pub is_quoted: bool,
     /// Restricts the setting to this role or process.
-    pub(crate) only: Option<String>,
+    pub only: Option<String>,
 }
 
 impl Line {
-    pub(crate) fn new(key: impl Into<String>, value: impl Into<String>, place: SourcePos) -> Line {
+    pub fn new(key: impl Into<String>, value: impl Into<String>, place: SourcePos) -> Line {
         Line {
             key: key_without_value(&key.into()),
             value: value.into(),
@@ -32,7 +32,7 @@ impl Line {
 }
 
 /// The lines of a text that are neither empty nor comments, trimmed.
-pub(crate) fn lines<'a>(
+pub fn lines<'a>(
     source: usize,
     text: &'a str,
     comment_chars: &'a [char],
@@ -48,7 +48,7 @@ pub(crate) fn lines<'a>(
 }
 
 /// The first word of each line, such as a key or a keyword.
-pub(crate) fn first_words(text: &str) -> impl Iterator<Item = &str> {
+pub fn first_words(text: &str) -> impl Iterator<Item = &str> {
     let is_end = |c: char| c.is_whitespace() || "=:{".contains(c);
     text.lines().filter_map(move |line| line.trim_start().split(is_end).next())
 }

@@ -9,7 +9,7 @@ use super::lines::{Line, lines};
 
 /// Option groups that the server reads. Of versioned groups such as `mysqld-8.0`, only the newest
 /// in the file is read.
-pub(crate) const GROUPS: [&str; 6] =
+pub const GROUPS: [&str; 6] =
     ["mysqld", "server", "client-server", "mariadb", "mariadbd", "galera"];
 /// The names matched against a program list in a flag file.
 const DAEMONS: [&str; 3] = ["impalad", "statestored", "catalogd"];
@@ -20,7 +20,7 @@ fn unsupported_include(line: &str, flag: &str, place: SourcePos) -> SpannedError
 }
 
 /// Parses an option file. Options for other programs are prefixed with their group.
-pub(crate) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+pub fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     let names = text.lines().filter_map(|line| line.trim().strip_prefix('[')?.split(']').next());
     let newest = names.filter_map(|name| Some(release(name.trim())?.1)).max();
     let mut group: Option<String> = None;
@@ -86,7 +86,7 @@ fn unquoted(value: &str) -> &str {
 }
 
 /// Parses `--name=value` lines. Flags after a program list apply only to those programs.
-pub(crate) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+pub fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     let mut applies = true;
     let mut found = Vec::new();
     for (line, place) in lines(source, text, &['#']) {
@@ -131,7 +131,7 @@ pub(crate) fn split_bool_prefix(family: &str, name: &str) -> Option<(String, boo
 }
 
 /// Whether the option exists in MySQL but not in MariaDB.
-pub(crate) fn is_mysql_only(name: &str) -> bool {
+pub fn is_mysql_only(name: &str) -> bool {
     let starts = [
         "gtid_mode",
         "enforce_gtid_consistency",
@@ -142,7 +142,7 @@ pub(crate) fn is_mysql_only(name: &str) -> bool {
 }
 
 /// Parses a boolean. MySQL treats `yes` as off (`my_getopt`).
-pub(crate) fn parse_bool(family: &str, value: &str) -> Option<bool> {
+pub fn parse_bool(family: &str, value: &str) -> Option<bool> {
     match value.to_ascii_lowercase().as_str() {
         "t" | "yes" | "y" if family == "mysql" => Some(false),
         "" | "1" | "on" | "true" | "t" | "yes" | "y" => Some(true),

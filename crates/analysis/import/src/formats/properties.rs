@@ -10,7 +10,7 @@ use super::lines::{Line, lines};
 use super::text::{java_trim, without_plus};
 
 /// Every setting, including repeated keys. Values are trimmed, as ZooKeeper and Kafka trim them.
-pub(crate) fn read(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+pub fn read(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     settings(source, text).collect()
 }
 
@@ -19,13 +19,13 @@ pub(crate) fn readable(source: usize, text: &str) -> Vec<Line> {
     settings(source, text).flatten().collect()
 }
 
-/// Like [`readable`], with only the last value of each key.
-pub(crate) fn effective(source: usize, text: &str) -> Vec<Line> {
+/// Like `readable`, with only the last value of each key.
+pub fn effective(source: usize, text: &str) -> Vec<Line> {
     split_duplicates(readable(source, text)).0
 }
 
 /// Returns the effective lines, and those that a different value overrides.
-pub(crate) fn split_duplicates(lines: Vec<Line>) -> (Vec<Line>, Vec<Line>) {
+pub fn split_duplicates(lines: Vec<Line>) -> (Vec<Line>, Vec<Line>) {
     let last = BTreeMap::from_iter(lines.iter().map(|line| (line.key.clone(), line.clone())));
     let overridden = lines.into_iter().filter(|line| last[&line.key].value != line.value).collect();
     let mut effective = Vec::from_iter(last.into_values());

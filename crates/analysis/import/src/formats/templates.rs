@@ -8,7 +8,7 @@ use crate::importer::secrets::mentions_secret;
 const DELIMITERS: [(&str, &str); 3] = [("{{", "}}"), ("{%", "%}"), ("<%", "%>")];
 
 /// The offset of the first template expression.
-pub(crate) fn find(text: &str) -> Option<usize> {
+pub fn find(text: &str) -> Option<usize> {
     let start = |(open, close)| text.find(open).filter(|start| text[*start..].contains(close));
     // Commands such as `docker inspect --format` take a template as an argument.
     let is_argument = |start: &usize| {
@@ -23,7 +23,7 @@ pub(crate) fn error(place: SourcePos) -> SpannedError {
 }
 
 /// Rejects a line-based file with a template expression outside comments and passwords.
-pub(crate) fn reject_lines(source: usize, text: &str) -> Result<(), SpannedError> {
+pub fn reject_lines(source: usize, text: &str) -> Result<(), SpannedError> {
     for (line, place) in lines(source, text, &['#', ';', '!']) {
         let line = line.split(" #").next().unwrap_or_default();
         if let Some(start) = find(line).filter(|start| !mentions_secret(&line[..*start])) {

@@ -12,11 +12,11 @@ use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader};
 pub(crate) const JSON_BYTES_MAX: usize = 16 << 20;
 
 /// Reads a file and normalises its line endings to LF.
-pub(crate) fn read(path: &str, reader: &dyn FileReader) -> Result<String, Diagnostic> {
+pub fn read(path: &str, reader: &dyn FileReader) -> Result<String, Diagnostic> {
     decode(path, &reader.read(path).map_err(|reason| Diagnostic::of_file(path, reason))?)
 }
 
-pub(crate) fn decode(path: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
+pub fn decode(path: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
     check_size(path, bytes)?;
     let error = |line, message: &str, hint: &str| Diagnostic {
         line,
@@ -83,11 +83,11 @@ fn with_line_feeds(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-pub(crate) fn is_xml(text: &str) -> bool {
+pub fn is_xml(text: &str) -> bool {
     text.trim_start().starts_with('<')
 }
 
-pub(crate) fn is_json(text: &str) -> bool {
+pub fn is_json(text: &str) -> bool {
     text.trim_start().strip_prefix('{').is_some_and(|rest| !rest.starts_with(['{', '%', '#']))
 }
 
@@ -108,7 +108,7 @@ fn named(label: &str) -> Option<&'static Encoding> {
 }
 
 /// Whether the file had bytes here that are not UTF-8. Two such names may differ and look the same.
-pub(crate) fn is_undecoded(text: &str) -> bool {
+pub fn is_undecoded(text: &str) -> bool {
     text.contains(char::REPLACEMENT_CHARACTER)
 }
 
@@ -118,7 +118,7 @@ pub(crate) fn java_trim(text: &str) -> &str {
 }
 
 /// Whether a character looks like a space or like nothing, but is not trimmed by Java.
-pub(crate) fn is_invisible(c: char) -> bool {
+pub fn is_invisible(c: char) -> bool {
     !c.is_ascii() && c.is_whitespace() || matches!(c, '\u{200b}'..='\u{200f}' | '\u{feff}')
 }
 

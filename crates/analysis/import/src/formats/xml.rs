@@ -22,23 +22,23 @@ const ESCAPE_HINT: &str = "check the tags, and write < as &lt; and & as &amp; in
 
 /// One `<property>`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Property {
+pub struct Property {
     /// Trimmed.
-    pub(crate) name: String,
+    pub name: String,
     /// As written; getters trim.
-    pub(crate) value: String,
+    pub value: String,
     /// Later resources may not change it.
     pub(crate) is_final: bool,
     /// The position of the name.
-    pub(crate) place: SourcePos,
+    pub place: SourcePos,
     /// The file that it came from according to a `/conf` page, or else empty.
-    pub(crate) resource: String,
+    pub resource: String,
     /// The bytes of its element. Empty if it does not come from XML.
     pub(crate) element: Range<usize>,
 }
 
 impl Property {
-    pub(crate) fn new(name: &str, value: impl Into<String>, place: SourcePos) -> Property {
+    pub fn new(name: &str, value: impl Into<String>, place: SourcePos) -> Property {
         let name = key_without_value(name);
         Property {
             name,
@@ -51,7 +51,7 @@ impl Property {
     }
 }
 
-pub(crate) enum Step {
+pub enum Step {
     Property(Property),
     Include(Include),
     /// An element that Hadoop silently ignores, and a note about it.
@@ -61,15 +61,15 @@ pub(crate) enum Step {
 }
 
 /// The properties among `steps`, without those of included files.
-pub(crate) fn properties(steps: Vec<Step>) -> Vec<Property> {
+pub fn properties(steps: Vec<Step>) -> Vec<Property> {
     let property = |step| if let Step::Property(property) = step { Some(property) } else { None };
     steps.into_iter().filter_map(property).collect()
 }
 
-pub(crate) struct Include {
-    pub(crate) href: String,
-    pub(crate) place: SourcePos,
-    pub(crate) fallback: Option<Vec<Step>>,
+pub struct Include {
+    pub href: String,
+    pub place: SourcePos,
+    pub fallback: Option<Vec<Step>>,
 }
 
 /// Parses any XML document.
@@ -89,7 +89,7 @@ fn load(text: &str) -> Result<Document<'_>, Error> {
 }
 
 /// Parses a site file, or a snippet of bare `<property>` elements.
-pub(crate) fn parse(source: usize, text: &str) -> Result<Vec<Step>, SpannedError> {
+pub fn parse(source: usize, text: &str) -> Result<Vec<Step>, SpannedError> {
     let whole = Span { source, text, start: 0, prefix_bytes: 0 };
     // The library accepts any version, unlike Hadoop's parser.
     if declared(text, "version").is_some_and(|version| !["1.0", "1.1"].contains(&version)) {

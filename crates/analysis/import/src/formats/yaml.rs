@@ -68,7 +68,7 @@ pub(crate) fn load(text: &str, content: Content) -> Result<Vec<MarkedYaml<'_>>, 
         let (mut event, span) = event.map_err(|error| YamlError::from(&error))?;
         let refusal = |(message, hint)| YamlError { at: span.start, message, hint };
         budget.charge(&event, content).map_err(refusal)?;
-        // A mapping keeps one of several equal keys, but Elasticsearch rejects a repeated key and a
+        // A mapping keeps one of several equal keys, but some systems reject a repeated key and a
         // finding must cite the last. The position in a tag makes every scalar distinct.
         if let Event::Scalar(.., tag) = &mut event {
             let suffix = tag.take().map(|tag| tag.suffix.clone()).unwrap_or_default();
@@ -166,12 +166,12 @@ impl Cursor<'_> {
 
 /// Returns each scalar under its path, such as `postgresql.parameters.wal_level`. List items share
 /// a path.
-pub(crate) fn read(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+pub fn read(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     flatten(source, text, false)
 }
 
 /// Like [`read`], but a list, even an empty one, becomes one quoted, comma-separated value.
-pub(crate) fn read_joining_lists(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+pub fn read_joining_lists(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     flatten(source, text, true)
 }
 

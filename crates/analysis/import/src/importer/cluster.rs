@@ -4,98 +4,97 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::SourcePos;
 
+use crate::hadoop::{DATANODE, DATANODES_MAX, ZKFC};
 use crate::inventory::Facts;
 use crate::inventory::coverage::Manager;
 use crate::inventory::hosts::NAMES_MAX;
-use crate::systems::hdfs::ZKFC;
-use crate::systems::hdfs::datanodes::{DATANODE, DATANODES_MAX};
 
 /// A process on a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ImportedProcess {
-    pub(crate) role: &'static str,
-    pub(crate) name: Option<String>,
-    pub(crate) group: Option<String>,
+pub struct ImportedProcess {
+    pub role: &'static str,
+    pub name: Option<String>,
+    pub group: Option<String>,
 }
 
 /// The topology derived from the imported files.
 #[derive(Default)]
-pub(crate) struct Cluster {
-    pub(crate) facts: Facts,
+pub struct Cluster {
+    pub facts: Facts,
     /// Nameservice IDs, or a single `None` without HA.
-    pub(crate) groups: Vec<Option<String>>,
+    pub groups: Vec<Option<String>>,
     /// New names for NameNode IDs that clash between nameservices. Key suffixes are renamed to
     /// match.
-    pub(crate) renamed: BTreeMap<(String, String), String>,
+    pub renamed: BTreeMap<(String, String), String>,
     /// The first NameNode of each nameservice without automatic failover.
-    pub(crate) manual_actives: Vec<String>,
+    pub manual_actives: Vec<String>,
     /// For each nameservice whose ZKFCs list only part of the ensemble: the listed servers and the
     /// setting's position.
-    pub(crate) partial_quorums: BTreeMap<String, (Vec<String>, SourcePos)>,
+    pub partial_quorums: BTreeMap<String, (Vec<String>, SourcePos)>,
     /// The NameNode whose host the files came from, if they identify it.
-    pub(crate) local_namenode: Option<String>,
+    pub local_namenode: Option<String>,
     /// The files are a client configuration, so the servers are placeholders with default settings.
-    pub(crate) client_only: bool,
+    pub client_only: bool,
     /// The files include ZooKeeper's own settings.
-    pub(crate) has_zoo_cfg: bool,
+    pub has_zoo_cfg: bool,
     /// The first of those settings.
-    pub(crate) zoo_cfg_start: SourcePos,
+    pub zoo_cfg_start: SourcePos,
     /// The databases are PostgreSQL servers under Patroni.
-    pub(crate) is_postgres: bool,
+    pub is_postgres: bool,
     /// The database configuration has options that MariaDB does not support.
-    pub(crate) is_mysql: bool,
+    pub is_mysql: bool,
     /// The Metastore uses an embedded Derby database.
-    pub(crate) derby: bool,
+    pub derby: bool,
     /// The section, key and value of each setting that is assumed unless the files have it.
-    pub(crate) assumed_settings: Vec<(&'static str, &'static str, &'static str)>,
+    pub assumed_settings: Vec<(&'static str, &'static str, &'static str)>,
     /// The key, value and comment of each entry of `[sizes]`.
-    pub(crate) sizes: Vec<(&'static str, u64, &'static str)>,
+    pub sizes: Vec<(&'static str, u64, &'static str)>,
     /// The value and comment of `outage_threshold`, if the default does not suit the clients.
-    pub(crate) outage_threshold: Option<(&'static str, &'static str)>,
+    pub outage_threshold: Option<(&'static str, &'static str)>,
     /// A system starts only after HDFS has left safe mode.
-    pub(crate) waits_for_safe_mode: bool,
+    pub waits_for_safe_mode: bool,
     /// A system's workload stands for that of its ZooKeeper ensemble.
-    pub(crate) covers_ensemble: bool,
+    pub covers_ensemble: bool,
     /// The files configure pipeline recovery, which suggests streaming writers.
-    pub(crate) has_streams: bool,
+    pub has_streams: bool,
     /// Further roles whose services get clients.
-    pub(crate) workload_roles: BTreeSet<&'static str>,
+    pub workload_roles: BTreeSet<&'static str>,
     /// The role and group of each further cluster whose services get clients.
-    pub(crate) workload_groups: Vec<(&'static str, String)>,
+    pub workload_groups: Vec<(&'static str, String)>,
     /// Notes to show the user.
-    pub(crate) notes: Vec<(SourcePos, String)>,
+    pub notes: Vec<(SourcePos, String)>,
     /// Says that `fs.defaultFS` is not a nameservice. Withdrawn if it names the routers.
-    pub(crate) default_fs_note: Option<(SourcePos, String)>,
+    pub default_fs_note: Option<(SourcePos, String)>,
     /// The settings that are read, but whose values are not fully simulated.
     pub(crate) partly_modelled: Vec<SourcePos>,
-    pub(crate) manager: Option<Manager>,
+    pub manager: Option<Manager>,
     /// The load balancers that clients reach through a virtual IP.
-    pub(crate) behind_vip: Vec<&'static str>,
+    pub behind_vip: Vec<&'static str>,
     /// The services that are known to be left out, by name.
-    pub(crate) unassessed: Vec<(SourcePos, String)>,
+    pub unassessed: Vec<(SourcePos, String)>,
 }
 
 impl Cluster {
-    pub(crate) fn note(&mut self, place: SourcePos, note: &str) {
+    pub fn note(&mut self, place: SourcePos, note: &str) {
         self.notes.push((place, note.to_string()));
     }
 
     /// Like [`Self::note`], and lists the setting as only partly simulated.
-    pub(crate) fn note_unmodelled(&mut self, place: SourcePos, note: &str) {
+    pub fn note_unmodelled(&mut self, place: SourcePos, note: &str) {
         self.note(place, note);
         self.partly_modelled.push(place);
     }
 
     /// The host of each process with `role`, in numbering order.
-    pub(crate) fn hosts_of(&self, role: &str) -> impl Iterator<Item = &String> {
+    pub fn hosts_of(&self, role: &str) -> impl Iterator<Item = &String> {
         self.facts.servers().filter(move |(_, server)| server.role == role).map(|(host, _)| host)
     }
 
-    pub(crate) fn runs(&self, role: &str, host: &str) -> bool {
+    pub fn runs(&self, role: &str, host: &str) -> bool {
         self.hosts_of(role).any(|own| own == host)
     }
 
-    pub(crate) fn count(&self, role: &str) -> usize {
+    pub fn count(&self, role: &str) -> usize {
         self.hosts_of(role).count()
     }
 
@@ -132,19 +131,19 @@ impl Cluster {
 
 impl ImportedProcess {
     /// A process that needs neither a name nor a nameservice.
-    pub(crate) const fn new(role: &'static str) -> ImportedProcess {
+    pub const fn new(role: &'static str) -> ImportedProcess {
         ImportedProcess { role, name: None, group: None }
     }
 }
 
 /// Splits a comma-separated list, trimming whitespace and dropping empty items.
-pub(crate) fn list(text: &str) -> Vec<String> {
+pub fn list(text: &str) -> Vec<String> {
     let items = text.split(',').map(str::trim).filter(|item| !item.is_empty());
     items.map(str::to_string).collect()
 }
 
 /// Replaces characters that are invalid in scenario names.
-pub(crate) fn sanitize_name(name: &str) -> String {
+pub fn sanitize_name(name: &str) -> String {
     let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     name.chars().map(|c| if fits(c) { c } else { '-' }).take(253).collect()
 }

@@ -22,11 +22,10 @@ use super::write::{ImportedSection, ScenarioWriter};
 use super::{Systems, raw_settings};
 use crate::formats::lines::Line;
 use crate::formats::options::{parse_bool, split_bool_prefix};
+use crate::hadoop::conversion::{has_mapping_class, is_unused, scenario_value};
+use crate::hadoop::resources::{ResolvedProperty, Resources};
+use crate::hadoop::{NAMENODE, TOPOLOGY_SCRIPT};
 use crate::inventory::hosts::HostTable;
-use crate::systems::hadoop::resources::{ResolvedProperty, Resources};
-use crate::systems::hdfs::NAMENODE;
-use crate::systems::hdfs::datanodes::{TOPOLOGY_SCRIPT, has_mapping_class};
-use crate::systems::zookeeper::zoo_cfg::scenario_value;
 
 /// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
 const SERVERS: &str = "hadr.zkfc.servers";
@@ -106,10 +105,7 @@ impl Converter<'_> {
             written.retain(|keys| keys.section != *section || cluster.count(role) != 0);
         }
         for section in &mut written {
-            section.rows.retain(|_, key| {
-                !crate::systems::hadoop::security::is_unused(*key, &cluster)
-                    && !crate::systems::hive::hiveserver2::is_unused(*key, &cluster)
-            });
+            section.rows.retain(|_, key| !is_unused(*key, &cluster));
         }
         let mut unused = Vec::new();
         let settings = take(&mut self.said);

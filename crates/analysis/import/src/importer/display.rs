@@ -18,6 +18,6 @@ pub(crate) fn one_line(text: &str) -> String {
 }
 
 /// The last component of a path.
-pub(crate) fn file_name(path: &str) -> &str {
+pub fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }

@@ -10,9 +10,9 @@ use super::inputs::{FileFlag, HOSTS, INVENTORY, Inputs};
 use crate::formats::host_files::{HostRow, read_rows};
 use crate::formats::lines::{Line, lines};
 use crate::formats::{templates, text};
+use crate::hadoop::resources::Resources;
 use crate::inventory::hosts::HostTable;
 use crate::inventory::{Correction, Location};
-use crate::systems::hadoop::resources::Resources;
 
 /// The contents of a configuration file.
 #[derive(Clone, Debug)]
@@ -32,27 +32,27 @@ impl SourceFile {
 /// A scenario being imported. All importers share it, so their processes can share hosts.
 pub struct Draft<'a> {
     pub(crate) systems: Systems,
-    pub(crate) inputs: &'a Inputs,
-    pub(crate) reader: &'a dyn FileReader,
-    pub(crate) vocabulary: &'a Vocabulary,
-    pub(crate) sources: Sources,
-    pub(crate) notes: Vec<(SourcePos, String)>,
-    pub(crate) cluster: Cluster,
+    pub inputs: &'a Inputs,
+    pub reader: &'a dyn FileReader,
+    pub vocabulary: &'a Vocabulary,
+    pub sources: Sources,
+    pub notes: Vec<(SourcePos, String)>,
+    pub cluster: Cluster,
     /// Empty until [`Draft::read_hosts`] is called.
-    pub(crate) table: HostTable,
+    pub table: HostTable,
     /// Likewise.
     pub(crate) correction: Correction,
     has_read_hosts: bool,
     /// Racks from an export, which the hosts files may override.
-    pub(crate) racks: Vec<HostRow>,
+    pub racks: Vec<HostRow>,
     /// Where site files have a second root element, which Hadoop rejects.
-    pub(crate) rootless_files: Vec<SourcePos>,
+    pub rootless_files: Vec<SourcePos>,
     /// Lines that a later line replaces, with their key family.
-    pub(crate) overridden: Vec<(&'static str, Line)>,
+    pub overridden: Vec<(&'static str, Line)>,
     /// The XML properties of Hadoop and of Hive.
-    pub(crate) properties: [Resources; 2],
+    pub properties: [Resources; 2],
     /// All other settings, by key family.
-    pub(crate) settings: Vec<(&'static str, Vec<Line>)>,
+    pub settings: Vec<(&'static str, Vec<Line>)>,
 }
 
 impl<'a> Draft<'a> {
@@ -140,7 +140,7 @@ impl<'a> Draft<'a> {
 
     /// Reads the hosts files on the first call. They are not read first, because notes without a
     /// position are attributed to the first file.
-    pub(crate) fn read_hosts(&mut self) -> Result<(), Diagnostic> {
+    pub fn read_hosts(&mut self) -> Result<(), Diagnostic> {
         if std::mem::replace(&mut self.has_read_hosts, true) {
             return Ok(());
         }
@@ -173,13 +173,13 @@ impl<'a> Draft<'a> {
     }
 
     /// The distinct paths of the files read so far.
-    pub(crate) fn paths(&self) -> Vec<String> {
+    pub fn paths(&self) -> Vec<String> {
         let mut seen = std::collections::BTreeSet::new();
         let names = (0..self.sources.len()).map(|source| self.sources.name(source));
         names.filter(|name| seen.insert(*name)).map(str::to_string).collect()
     }
 
-    pub(crate) fn read_file(&mut self, path: &str) -> Result<SourceFile, Diagnostic> {
+    pub fn read_file(&mut self, path: &str) -> Result<SourceFile, Diagnostic> {
         let text = text::read(path, self.reader)?;
         // Any line may hold a password.
         let source = self.sources.add_unquoted(path, &text);

@@ -39,12 +39,12 @@ pub struct Inputs {
     /// The cluster to import from a Cloudera Manager deployment or Strimzi manifests with several.
     pub cluster: Option<String>,
     /// Pasted settings that replace those of an export, by the flag of the file that it stands for.
-    pub(crate) export_fragments: BTreeMap<&'static str, String>,
-    pub(crate) containers: crate::containers::ContainerFacts,
+    pub export_fragments: BTreeMap<&'static str, String>,
+    pub containers: crate::containers::ContainerFacts,
     /// Notes on how the files were chosen.
-    pub(crate) notes: Vec<String>,
+    pub notes: Vec<String>,
     /// The services whose files were skipped.
-    pub(crate) unassessed: Vec<UnassessedService>,
+    pub unassessed: Vec<UnassessedService>,
     /// The keys that skipped scripts may set.
     pub(crate) scripted: Vec<crate::discover::scripts::ScriptedKey>,
 }

@@ -1,14 +1,14 @@
 //! What an importer is, and the machinery that all importers share.
 
-pub(crate) mod cluster;
+pub mod cluster;
 pub(crate) mod convert;
-pub(crate) mod display;
+pub mod display;
 pub(crate) mod draft;
 mod ignored;
 pub(crate) mod inputs;
-pub(crate) mod pasting;
+pub mod pasting;
 pub(crate) mod raw_settings;
-pub(crate) mod secrets;
+pub mod secrets;
 mod write;
 
 use std::rc::Rc;
@@ -16,7 +16,7 @@ use std::rc::Rc;
 use cluster::Cluster;
 use draft::Draft;
 use hadr_core::engine::config::Key;
-use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+use hadr_scenario::syntax::diagnostic::Diagnostic;
 use inputs::{FileFlag, HOSTS, INVENTORY};
 use pasting::PasteRule;
 
@@ -25,49 +25,43 @@ use crate::containers::kubernetes::Operator;
 use crate::discover::recognise::Sample;
 use crate::discover::scripts::ScriptedDirectory;
 use crate::discover::select::Candidate;
-use crate::exports::Export;
-use crate::systems::hadoop::resources::Resources;
 
 /// Reads the configuration files of a system, and tells the shared code what is particular to it.
 #[derive(Clone, Copy, Debug)]
 pub struct Importer {
     /// The kinds of file that it reads.
     pub flags: &'static [FileFlag],
-    pub(crate) read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
-    /// Further importers, which have no flags of their own.
-    pub(crate) parts: &'static [Importer],
+    pub read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
     /// How its files are found, combined and changed.
-    pub(crate) files: &'static [FileKind],
+    pub files: &'static [FileKind],
     /// The kind of a file without a standard name. Later importers are asked first.
-    pub(crate) recognise: fn(&Sample<'_>) -> Option<FileFlag>,
+    pub recognise: fn(&Sample<'_>) -> Option<FileFlag>,
     /// Why a file of any kind is not in use, given all files that were found.
-    pub(crate) dismiss: fn(&Candidate, &[Candidate]) -> Option<&'static str>,
-    /// Reads the settings that refer to Hadoop's, or that come from a cluster manager's export.
-    pub(crate) read_beside_hadoop: Option<ReadBesideHadoop>,
-    pub(crate) images: &'static [Images],
-    pub(crate) operator: Option<Operator>,
+    pub dismiss: fn(&Candidate, &[Candidate]) -> Option<&'static str>,
+    pub images: &'static [Images],
+    pub operator: Option<Operator>,
     /// The kinds of custom resource that show a file to be a manifest, by their start.
-    pub(crate) manifest_kinds: &'static [&'static str],
+    pub manifest_kinds: &'static [&'static str],
     /// The data directories that a script may set.
-    pub(crate) directories: &'static [ScriptedDirectory],
+    pub directories: &'static [ScriptedDirectory],
     /// The roles that a further server can join without a change of the settings, and a role that
     /// each needs.
-    pub(crate) open_roles: &'static [(&'static str, &'static str)],
+    pub open_roles: &'static [(&'static str, &'static str)],
     /// The roles of which a cluster works with any number, and the role that each reports to.
-    pub(crate) workers: &'static [(&'static str, &'static str)],
+    pub workers: &'static [(&'static str, &'static str)],
     /// Adds what depends on the final number of servers. It is called for every import.
-    pub(crate) complete: fn(&mut Draft<'_>),
+    pub complete: fn(&mut Draft<'_>),
     /// Whether upstream accepts a value that the model's key rejects. Such a value is left out with
     /// a note, and any other that the key rejects is an error.
-    pub(crate) accepts: fn(&dyn Key, &str) -> bool,
+    pub accepts: fn(&dyn Key, &str) -> bool,
     /// The sections that are imported only if a server has the paired role.
-    pub(crate) optional_sections: &'static [(&'static str, &'static str)],
+    pub optional_sections: &'static [(&'static str, &'static str)],
     /// The key families that clients read, even if no server does.
-    pub(crate) client_families: &'static [&'static str],
+    pub client_families: &'static [&'static str],
     /// The roles that exit when they lose their lease, and that systemd starts again.
-    pub(crate) restarted_roles: &'static [&'static str],
+    pub restarted_roles: &'static [&'static str],
     /// The load on a service, given its name and the role that it needs, if it is not the default.
-    pub(crate) load: fn(&str, &str, &Cluster) -> Option<Load>,
+    pub load: fn(&str, &str, &Cluster) -> Option<Load>,
 }
 
 impl Importer {
@@ -79,11 +73,9 @@ impl Importer {
         Importer {
             flags,
             read,
-            parts: &[],
             files: &[],
             recognise: |_| None,
             dismiss: |_, _| None,
-            read_beside_hadoop: None,
             images: &[],
             operator: None,
             manifest_kinds: &[],
@@ -100,17 +92,9 @@ impl Importer {
     }
 }
 
-/// Takes Hadoop's settings and the export. Returns `None` if they do not describe the system.
-pub(crate) type ReadBesideHadoop =
-    fn(&mut Draft<'_>, &Resources, &mut Export) -> Result<Option<Placement>, Diagnostic>;
-
-/// Adds a system to a draft that already has HDFS and ZooKeeper. It is given the workers' hosts.
-pub(crate) type Placement =
-    Box<dyn FnOnce(&mut Draft<'_>, &[(String, SourcePos)]) -> Result<(), SpannedError>>;
-
 /// The clients of one service in an imported scenario.
 #[derive(Clone, Copy)]
-pub(crate) enum Load {
+pub enum Load {
     Omitted,
     Rate(&'static str),
     Pace(&'static str),
@@ -118,26 +102,26 @@ pub(crate) enum Load {
 
 /// What the shared code needs to know about the files of one flag.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct FileKind {
-    pub(crate) flag: FileFlag,
+pub struct FileKind {
+    pub flag: FileFlag,
     /// The name under which fragments for it are given. Empty if it has none.
-    pub(crate) standard_name: &'static str,
+    pub standard_name: &'static str,
     /// The file names that have this kind whatever the content, because a daemon would load them.
-    pub(crate) names: &'static [&'static str],
+    pub names: &'static [&'static str],
     /// Whether a file with such a name has nothing to import, like those that a package installs.
-    pub(crate) is_idle: fn(&Sample<'_>) -> bool,
+    pub is_idle: fn(&Sample<'_>) -> bool,
     /// Whether a cluster has several different files of this kind, which are all read.
-    pub(crate) is_combined: bool,
+    pub is_combined: bool,
     /// Whether its reader takes Kubernetes manifests, and leaves out their Secrets.
-    pub(crate) reads_manifests: bool,
+    pub reads_manifests: bool,
     /// The starts of its keys that list servers. They show whether it describes the containers.
-    pub(crate) server_lists: &'static [&'static str],
-    pub(crate) paste: Option<PasteRule>,
+    pub server_lists: &'static [&'static str],
+    pub paste: Option<PasteRule>,
 }
 
 impl FileKind {
     /// A kind that is recognised by its content.
-    pub(crate) const fn new(flag: FileFlag, standard_name: &'static str) -> FileKind {
+    pub const fn new(flag: FileFlag, standard_name: &'static str) -> FileKind {
         FileKind {
             flag,
             standard_name,
@@ -151,7 +135,7 @@ impl FileKind {
     }
 
     /// A kind that is also recognised by `names`, of which the first is the standard one.
-    pub(crate) const fn named(flag: FileFlag, names: &'static [&'static str]) -> FileKind {
+    pub const fn named(flag: FileFlag, names: &'static [&'static str]) -> FileKind {
         FileKind { names, ..FileKind::new(flag, names[0]) }
     }
 }
@@ -167,9 +151,7 @@ pub(crate) struct Systems(Rc<[Importer]>);
 
 impl Systems {
     pub(crate) fn of(importers: &[Importer]) -> Systems {
-        let all =
-            importers.iter().flat_map(|importer| [importer].into_iter().chain(importer.parts));
-        Systems(all.copied().collect())
+        Systems(importers.into())
     }
 
     pub(crate) fn iter(&self) -> std::slice::Iter<'_, Importer> {

@@ -15,7 +15,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 use super::{FileKind, Systems};
 use crate::discover::copies::CheckedCopy;
 use crate::formats::{text, xml, yaml};
-use crate::systems::hadoop::flags::CLUSTER_EXPORT;
+use crate::hadoop::flags::CLUSTER_EXPORT;
 use crate::{FileFlag, Importer, Inputs, PathImport};
 
 /// A fragment, which replaces all other definitions of its keys.
@@ -27,13 +27,13 @@ pub struct Paste<'a> {
 }
 
 /// Pastes a fragment into the files of one flag.
-pub(crate) type PasteRule = fn(&mut Snapshot, FileFlag, Paste<'_>) -> Result<(), Diagnostic>;
+pub type PasteRule = fn(&mut Snapshot, FileFlag, Paste<'_>) -> Result<(), Diagnostic>;
 
 /// The files of an import.
 #[derive(Clone)]
-pub(crate) struct Snapshot {
-    pub(crate) inputs: Inputs,
-    pub(crate) contents: BTreeMap<String, Vec<u8>>,
+pub struct Snapshot {
+    pub inputs: Inputs,
+    pub contents: BTreeMap<String, Vec<u8>>,
 }
 
 /// Omits the contents, which may hold passwords.
@@ -109,23 +109,23 @@ pub fn import_pasted(
 }
 
 impl Snapshot {
-    pub(crate) fn paths(&self, flags: &[FileFlag]) -> Vec<String> {
+    pub fn paths(&self, flags: &[FileFlag]) -> Vec<String> {
         flags.iter().flat_map(|flag| self.inputs.paths(flag)).map(str::to_string).collect()
     }
 
-    pub(crate) fn text(&self, path: &str) -> Result<String, Diagnostic> {
+    pub fn text(&self, path: &str) -> Result<String, Diagnostic> {
         text::read(path, self)
     }
 
     /// Adds a fragment as a file that takes precedence over the others of its kind.
-    pub(crate) fn add(&mut self, flag: FileFlag, fragment: Paste<'_>) {
+    pub fn add(&mut self, flag: FileFlag, fragment: Paste<'_>) {
         let path = format!("(pasted)/{}", fragment.file);
         self.inputs.add(flag.name, &path);
         self.contents.insert(path, fragment.text.into());
     }
 
     /// Replaces each file of a flag for which `edit` returns a text. Returns whether there was one.
-    pub(crate) fn rewrite(
+    pub fn rewrite(
         &mut self,
         flag: FileFlag,
         edit: impl Fn(String) -> Option<String>,
@@ -141,7 +141,7 @@ impl Snapshot {
     }
 
     /// Without its own file or an export, a fragment would pass for a server's whole configuration.
-    pub(crate) fn require_export(&self, fragment: Paste<'_>) -> Result<(), Diagnostic> {
+    pub fn require_export(&self, fragment: Paste<'_>) -> Result<(), Diagnostic> {
         match self.paths(&[CLUSTER_EXPORT]).is_empty() {
             true => Err(Diagnostic::of_file(fragment.file, "not among the imported files")),
             false => Ok(()),
@@ -155,20 +155,20 @@ fn keys_of(fragment: &str) -> Vec<String> {
 }
 
 /// A text of `key=value` lines, without those that the fragment replaces.
-pub(crate) fn without_lines_of(old: &str, fragment: &str) -> String {
+pub fn without_lines_of(old: &str, fragment: &str) -> String {
     without(old, &plain_lines(old, &keys_of(fragment)))
 }
 
-pub(crate) fn with_lines_appended(old: &str, fragment: &str) -> String {
+pub fn with_lines_appended(old: &str, fragment: &str) -> String {
     format!("{}\n{fragment}", without_lines_of(old, fragment))
 }
 
-pub(crate) fn with_yaml_appended(old: String, fragment: &str) -> String {
+pub fn with_yaml_appended(old: String, fragment: &str) -> String {
     format!("{}\n{fragment}", without_yaml_keys(old, keys_of(fragment)))
 }
 
 /// Removes `spans`, which are in order, but keeps the numbers of all lines.
-pub(crate) fn without(text: &str, spans: &[Range<usize>]) -> String {
+pub fn without(text: &str, spans: &[Range<usize>]) -> String {
     let (mut kept, mut end) = (String::new(), 0);
     for span in spans {
         kept.push_str(&text[end..span.start]);
@@ -179,7 +179,7 @@ pub(crate) fn without(text: &str, spans: &[Range<usize>]) -> String {
 }
 
 /// The properties with these names, and the XML declaration, because the copy is in UTF-8.
-pub(crate) fn xml_elements(text: &str, keys: &[String]) -> Vec<Range<usize>> {
+pub fn xml_elements(text: &str, keys: &[String]) -> Vec<Range<usize>> {
     let declaration = text.find("?>").filter(|_| text.starts_with("<?xml "));
     let mut spans = Vec::from_iter(declaration.map(|end| 0..end + "?>".len()));
     let mut steps = xml::parse(0, text).unwrap_or_default();
@@ -197,7 +197,7 @@ pub(crate) fn xml_elements(text: &str, keys: &[String]) -> Vec<Range<usize>> {
 }
 
 /// The `key=value` lines with these keys, including their continuations.
-pub(crate) fn plain_lines(text: &str, keys: &[String]) -> Vec<Range<usize>> {
+pub fn plain_lines(text: &str, keys: &[String]) -> Vec<Range<usize>> {
     let lines = crate::formats::properties::readable(0, text).into_iter();
     let spans = lines.filter(|line| keys.contains(&line.key)).map(|line| {
         let start = line.place.offset;
@@ -211,7 +211,7 @@ pub(crate) fn plain_lines(text: &str, keys: &[String]) -> Vec<Range<usize>> {
     spans.collect()
 }
 
-/// Also removes the mappings that become empty, which Elasticsearch would reject.
+/// Also removes the mappings that become empty, which a daemon may reject.
 fn without_yaml_keys(mut text: String, mut keys: Vec<String>) -> String {
     while let spans @ [_, ..] = &yaml_lines(&text, &keys)[..] {
         text = without(&text, spans);

@@ -9,8 +9,8 @@ use super::convert::renamed;
 use super::draft::Draft;
 use super::secrets::{REDACTED, redact, redact_by_key};
 use crate::formats::lines::Line;
+use crate::hadoop::resources::{KeyIndex, canonical_name};
 use crate::inventory::coverage::MINIMUM_COUNT;
-use crate::systems::hadoop::resources::{KeyIndex, canonical_name};
 
 /// The key of a [`RawSetting`] that marks a site file without a root element.
 pub const MISSING_ROOT: &str = "<configuration>";

@@ -72,7 +72,7 @@ pub(crate) fn mentions_secret(text: &str) -> bool {
 }
 
 /// Whether a variable may hold a secret, and so must not be substituted into another value.
-pub(crate) fn is_secret_variable(name: &str) -> bool {
+pub fn is_secret_variable(name: &str) -> bool {
     /// These count only as whole words: `KEYSTORE_TYPE` and `KEYCLOAK_HOST` are ordinary settings,
     /// and a simulated setting with a withheld variable may be refused.
     const WORDS: [&str; 10] =
@@ -90,7 +90,7 @@ pub(crate) fn is_secret_variable(name: &str) -> bool {
 }
 
 /// Ends a key whose last part may be a secret.
-pub(crate) const CUT: &str = "…";
+pub const CUT: &str = "…";
 
 /// Cuts off a value that has run into a sensitive key, as in `password{value}`. The first foreign
 /// character stays, so that the mistake can still be seen and reported.
@@ -153,7 +153,7 @@ pub(crate) fn redact_by_key<'a>(key: &str, value: &'a str) -> &'a str {
 }
 
 /// Redacts the value if either it or its key looks sensitive.
-pub(crate) fn redact(key: &str, value: &str) -> String {
+pub fn redact(key: &str, value: &str) -> String {
     let value = redact_by_key(key, value).trim();
     if value.starts_with("jdbc:") {
         return sanitize_jdbc_url(value);
@@ -168,7 +168,7 @@ pub(crate) fn redact(key: &str, value: &str) -> String {
 }
 
 /// Strips credentials and unmodelled options from a JDBC URL.
-pub(crate) fn sanitize_jdbc_url(url: &str) -> String {
+pub fn sanitize_jdbc_url(url: &str) -> String {
     // Credentials precede the `@` and may contain any character. An `@` inside an option does not
     // count.
     let password_offset = |text: &str| {

@@ -14,13 +14,9 @@ use super::display::one_line;
 use super::inputs::Inputs;
 use super::{Load, Systems};
 use crate::formats::lines::Line;
+use crate::hadoop::{CATALOGD, DATABASE, DATANODE, IMPALAD, NAMENODE, ZOOKEEPER};
 use crate::inventory::Server;
 use crate::inventory::hosts::HostTable;
-use crate::systems::hadoop::stack::{CATALOGD, IMPALAD};
-use crate::systems::hdfs::NAMENODE;
-use crate::systems::hdfs::datanodes::DATANODE;
-use crate::systems::hive::metastore::DATABASE;
-use crate::systems::zookeeper::ZOOKEEPER;
 
 const POSTGRESQL: &str = "postgresql";
 

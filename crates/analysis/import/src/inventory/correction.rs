@@ -8,7 +8,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 
 use super::hosts::NAMES_MAX;
 use crate::formats::host_files::HostRow;
-use crate::systems::hdfs::datanodes::{DATANODE, DATANODES_MAX};
+use crate::hadoop::{DATANODE, DATANODES_MAX};
 
 /// The name under which a folder's inventory file is found.
 pub(crate) const FILE_NAME: &str = "hadr-inventory.toml";

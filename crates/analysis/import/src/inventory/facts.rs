@@ -9,17 +9,17 @@ use crate::importer::cluster::ImportedProcess;
 /// A process of the scenario. Its private fields let only this module's functions make one, so
 /// each has a source line or is assumed.
 #[derive(Clone, Debug)]
-pub(crate) struct Server {
-    pub(crate) role: &'static str,
-    pub(crate) name: Option<String>,
-    pub(crate) group: Option<String>,
+pub struct Server {
+    pub role: &'static str,
+    pub name: Option<String>,
+    pub group: Option<String>,
     pub(super) basis: Basis,
-    pub(super) place: SourcePos,
+    pub place: SourcePos,
     pub(super) stand_in: Option<StandIn>,
 }
 
 impl Server {
-    pub(super) fn new(process: ImportedProcess, basis: Basis, place: SourcePos) -> Server {
+    pub fn new(process: ImportedProcess, basis: Basis, place: SourcePos) -> Server {
         let ImportedProcess { role, name, group } = process;
         Server { role, name, group, basis, place, stand_in: None }
     }
@@ -31,23 +31,23 @@ impl Server {
 
 /// A line that needs servers which it does not list.
 #[derive(Clone)]
-pub(crate) struct Need {
-    pub(crate) role: &'static str,
-    pub(crate) gap: &'static Gap,
-    pub(crate) place: SourcePos,
-    pub(crate) group: Option<String>,
+pub struct Need {
+    pub role: &'static str,
+    pub gap: &'static Gap,
+    pub place: SourcePos,
+    pub group: Option<String>,
     /// The fewest servers that the settings allow.
-    pub(crate) at_least: usize,
+    pub at_least: usize,
     /// The servers that meet the need, if that is not every server of the role and group.
-    pub(crate) known: Option<usize>,
+    pub known: Option<usize>,
     /// The start of the process names, if the scenario is not to choose them.
-    pub(crate) prefix: Option<String>,
+    pub prefix: Option<String>,
     /// The settings that are restricted to this name go to each added server instead.
-    pub(crate) template: Option<String>,
+    pub template: Option<String>,
 }
 
 impl Need {
-    pub(crate) const fn new(role: &'static str, gap: &'static Gap, place: SourcePos) -> Need {
+    pub const fn new(role: &'static str, gap: &'static Gap, place: SourcePos) -> Need {
         let (group, prefix, template) = (None, None, None);
         Need { role, gap, place, group, at_least: 0, known: None, prefix, template }
     }
@@ -61,65 +61,65 @@ pub(super) struct Reference {
 }
 
 /// The hosts on which an export installs a role.
-pub(crate) struct Installed {
-    pub(crate) role: &'static str,
-    pub(crate) hosts: Vec<String>,
-    pub(crate) place: SourcePos,
+pub struct Installed {
+    pub role: &'static str,
+    pub hosts: Vec<String>,
+    pub place: SourcePos,
 }
 
 /// The store of Patroni's leader lock, if it is not ZooKeeper.
-pub(crate) struct LockStore {
-    pub(crate) product: &'static str,
+pub struct LockStore {
+    pub product: &'static str,
     /// The endpoints that the members call. These may be fewer than its servers.
-    pub(crate) endpoints: Vec<(String, SourcePos)>,
-    pub(crate) place: SourcePos,
+    pub endpoints: Vec<(String, SourcePos)>,
+    pub place: SourcePos,
 }
 
 #[derive(Default)]
-pub(crate) struct Facts {
+pub struct Facts {
     /// In order of first mention.
-    pub(super) hosts: Vec<(String, Vec<Server>)>,
-    pub(super) needs: Vec<Need>,
+    pub hosts: Vec<(String, Vec<Server>)>,
+    pub needs: Vec<Need>,
     pub(super) references: Vec<Reference>,
     /// The servers that cannot be simulated, and why.
     pub(super) unmodelled: Vec<(Reference, &'static str)>,
     /// The servers that the settings imply but that nothing shows to be running, and why.
     pub(super) unconfirmed: Vec<(Reference, &'static str)>,
     /// The roles for which the files give only a minimum count.
-    pub(crate) minimums: Vec<(&'static str, SourcePos)>,
-    pub(crate) installed: Vec<Installed>,
-    pub(crate) lock_store: Option<LockStore>,
+    pub minimums: Vec<(&'static str, SourcePos)>,
+    pub installed: Vec<Installed>,
+    pub lock_store: Option<LockStore>,
     /// Each machine that runs several of the hosts, which are containers. Set by `reconcile`.
-    pub(super) nodes: Vec<(String, Vec<String>)>,
+    pub nodes: Vec<(String, Vec<String>)>,
 }
 
 impl Facts {
     /// States that the line at `place` puts a process on `host`.
-    pub(crate) fn state(&mut self, host: &str, process: ImportedProcess, place: SourcePos) {
+    pub fn state(&mut self, host: &str, process: ImportedProcess, place: SourcePos) {
         self.add(host, Server::new(process, Basis::Named, place));
     }
 
     /// States that a process exists, although no line names its host.
-    pub(crate) fn state_unnamed(&mut self, label: &str, process: ImportedProcess, at: SourcePos) {
+    pub fn state_unnamed(&mut self, label: &str, process: ImportedProcess, at: SourcePos) {
         self.add(label, Server::new(process, Basis::Unnamed, at));
     }
 
-    pub(crate) fn need(&mut self, need: Need) {
+    pub fn need(&mut self, need: Need) {
         self.needs.push(need);
     }
 
     /// States a need without a group, names or a minimum of its own.
-    pub(crate) fn lack(&mut self, role: &'static str, gap: &'static Gap, place: SourcePos) {
+    pub fn lack(&mut self, role: &'static str, gap: &'static Gap, place: SourcePos) {
         self.need(Need::new(role, gap, place));
     }
 
     /// States that a line expects a server which other lines should have placed.
-    pub(crate) fn refer(&mut self, role: &'static str, host: &str, place: SourcePos) {
+    pub fn refer(&mut self, role: &'static str, host: &str, place: SourcePos) {
         self.references.push(Reference { role, host: host.to_string(), place });
     }
 
     /// States a server that the simulation has no place for.
-    pub(crate) fn state_unmodelled(
+    pub fn state_unmodelled(
         &mut self,
         role: &'static str,
         (host, place): (&str, SourcePos),
@@ -129,7 +129,7 @@ impl Facts {
     }
 
     /// States that nothing confirms a server which a setting implies.
-    pub(crate) fn doubt(
+    pub fn doubt(
         &mut self,
         role: &'static str,
         (host, place): (&str, SourcePos),
@@ -138,14 +138,14 @@ impl Facts {
         self.unconfirmed.push((Reference { role, host: host.to_string(), place }, reason));
     }
 
-    pub(super) fn add(&mut self, host: &str, server: Server) {
+    pub fn add(&mut self, host: &str, server: Server) {
         match self.hosts.iter_mut().find(|(name, _)| name == host) {
             Some((_, servers)) => servers.push(server),
             None => self.hosts.push((host.to_string(), vec![server])),
         }
     }
 
-    pub(crate) fn hosts(&self) -> &[(String, Vec<Server>)] {
+    pub fn hosts(&self) -> &[(String, Vec<Server>)] {
         &self.hosts
     }
 
@@ -154,22 +154,22 @@ impl Facts {
     }
 
     /// Each server with its host, in numbering order.
-    pub(crate) fn servers(&self) -> impl DoubleEndedIterator<Item = (&String, &Server)> + Clone {
+    pub fn servers(&self) -> impl DoubleEndedIterator<Item = (&String, &Server)> + Clone {
         self.hosts.iter().flat_map(|(host, servers)| servers.iter().map(move |it| (host, it)))
     }
 
-    pub(crate) const fn is_empty(&self) -> bool {
+    pub const fn is_empty(&self) -> bool {
         self.hosts.is_empty() && self.needs.is_empty()
     }
 
     /// Whether the scenario will have a server of `role`, stated or assumed.
-    pub(crate) fn expects(&self, role: &str) -> bool {
+    pub fn expects(&self, role: &str) -> bool {
         self.servers().any(|(_, server)| server.role == role)
             || self.needs.iter().any(|need| need.role == role)
     }
 
     /// Puts all servers of `roles` into a group.
-    pub(crate) fn set_group(&mut self, roles: &[&str], group: &str) {
+    pub fn set_group(&mut self, roles: &[&str], group: &str) {
         let servers = self.hosts.iter_mut().flat_map(|(_, servers)| servers);
         let groups = servers.map(|server| (server.role, &mut server.group));
         let groups = groups.chain(self.needs.iter_mut().map(|need| (need.role, &mut need.group)));
@@ -180,13 +180,13 @@ impl Facts {
 
     /// Withdraws the servers and needs of `role`, because another file shows what they really are.
     /// Returns the host and line of each server.
-    pub(crate) fn withdraw(&mut self, role: &str) -> Vec<(String, SourcePos)> {
+    pub fn withdraw(&mut self, role: &str) -> Vec<(String, SourcePos)> {
         self.needs.retain(|need| need.role != role);
         self.extract(|_, server| server.role == role).map(|(host, it)| (host, it.place)).collect()
     }
 
     /// Gives the first unnamed server of `role` the host that the line at `place` names.
-    pub(crate) fn name_host(&mut self, role: &str, host: &str, place: SourcePos) -> bool {
+    pub fn name_host(&mut self, role: &str, host: &str, place: SourcePos) -> bool {
         let mut is_first = true;
         let is_chosen = |_: &str, server: &Server| {
             server.role == role && server.basis == Basis::Unnamed && std::mem::take(&mut is_first)
@@ -210,7 +210,7 @@ impl Facts {
     }
 
     /// Moves `host` ahead of all other hosts that run `role`, including those from earlier files.
-    pub(crate) fn put_first(&mut self, role: &str, host: &str) {
+    pub fn put_first(&mut self, role: &str, host: &str) {
         let runs_role = |servers: &[Server]| servers.iter().any(|server| server.role == role);
         let first = self.hosts.iter().position(|(_, servers)| runs_role(servers));
         if let Some((first, at)) = first.zip(self.hosts.iter().position(|(name, _)| name == host))

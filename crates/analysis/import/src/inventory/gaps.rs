@@ -4,7 +4,7 @@ use Hosts::{AfterProcess, Beside, Numbered};
 
 /// Where assumed servers run.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Hosts {
+pub enum Hosts {
     /// On new hosts, whose names are this and a number.
     Numbered(&'static str),
     /// On a new host of this name.
@@ -16,9 +16,9 @@ pub(crate) enum Hosts {
 }
 
 /// A kind of gap in the files, and how it is filled.
-pub(crate) struct Gap {
-    pub(crate) count: usize,
-    pub(super) hosts: Hosts,
+pub struct Gap {
+    pub count: usize,
+    pub hosts: Hosts,
     /// Whether stated servers are padded to `count`. Otherwise any of them closes the gap.
     pub(super) is_padded: bool,
     /// Whether the server is as certain as the one beside which it runs.
@@ -28,34 +28,34 @@ pub(crate) struct Gap {
     pub(super) reason: &'static str,
 }
 
-pub(crate) const fn all(count: usize, hosts: Hosts) -> Gap {
+pub const fn all(count: usize, hosts: Hosts) -> Gap {
     Gap { count, hosts, is_padded: false, is_companion: false, is_support: false, reason: "" }
 }
 
-pub(crate) const fn up_to(count: usize, hosts: Hosts) -> Gap {
+pub const fn up_to(count: usize, hosts: Hosts) -> Gap {
     Gap { is_padded: true, ..all(count, hosts) }
 }
 
-pub(crate) const fn beside(role: &'static str) -> Gap {
+pub const fn beside(role: &'static str) -> Gap {
     up_to(0, Beside(role))
 }
 
-pub(crate) const fn companion(role: &'static str) -> Gap {
+pub const fn companion(role: &'static str) -> Gap {
     Gap { is_companion: true, ..beside(role) }
 }
 
 impl Gap {
-    pub(crate) const fn supporting(self) -> Gap {
+    pub const fn supporting(self) -> Gap {
         Gap { is_support: true, ..self }
     }
 
-    pub(crate) const fn because(self, reason: &'static str) -> Gap {
+    pub const fn because(self, reason: &'static str) -> Gap {
         Gap { reason, ..self }
     }
 }
 
 /// Why some workers of a large cluster are left out.
-pub(crate) const SAMPLED: &str = "more of them would not change a failover";
+pub const SAMPLED: &str = "more of them would not change a failover";
 
 pub(crate) const LOCK_STORE: Gap = up_to(3, Numbered("unknown-lock"))
     .because("no file lists all servers that hold Patroni's lock");

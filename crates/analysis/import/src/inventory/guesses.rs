@@ -8,9 +8,8 @@ use hadr_scenario::reader::raw_settings::RawSetting;
 use super::coverage::{ASSUMED_SERVER, AssumedServers, EPHEMERAL_STORAGE, SET_BY_SCRIPT, STAND_IN};
 use super::{Basis, Facts, Guess, Inventory, Location, SimulatedServer, StandIn};
 use crate::Inputs;
+use crate::hadoop::{DATANODE, NAMENODE};
 use crate::importer::draft::Draft;
-use crate::systems::hdfs::NAMENODE;
-use crate::systems::hdfs::datanodes::DATANODE;
 
 /// A longer list is suggested as a number.
 const LISTED_MAX: usize = 5;

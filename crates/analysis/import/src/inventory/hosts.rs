@@ -9,14 +9,14 @@ use crate::importer::cluster::list;
 use crate::importer::display::name_list;
 
 /// Limit on the names in one list, since they are compared pairwise.
-pub(crate) const NAMES_MAX: usize = 1_024;
+pub const NAMES_MAX: usize = 1_024;
 /// The maximum length of a DNS name.
 const NAME_BYTES_MAX: usize = 253;
 
 /// Host names and locations, from `/etc/hosts` lines (`10.0.0.1 nn1 nn1.example`) or topology table
 /// lines (`nn1 /dc1/rack1`).
 #[derive(Default)]
-pub(crate) struct HostTable {
+pub struct HostTable {
     /// Maps each alias or address to the canonical name.
     names: BTreeMap<String, String>,
     /// The line that defines each canonical name.
@@ -74,7 +74,7 @@ impl HostTable {
     }
 
     /// The canonical name of a host. Matching is case-insensitive, as in DNS.
-    pub(crate) fn name(&self, host: &str) -> String {
+    pub fn name(&self, host: &str) -> String {
         let host = host.to_ascii_lowercase();
         self.names.get(&host).cloned().unwrap_or(host)
     }
@@ -88,7 +88,7 @@ impl HostTable {
     }
 
     /// Validates a host name and returns its canonical form.
-    pub(crate) fn host(&self, written: &str, place: SourcePos) -> Result<String, SpannedError> {
+    pub fn host(&self, written: &str, place: SourcePos) -> Result<String, SpannedError> {
         let host = self.name(written.trim()).replace(':', "-");
         let is_valid = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         let is_token = host.starts_with("__") && host.ends_with("__");
@@ -108,7 +108,7 @@ impl HostTable {
     }
 
     /// The distinct canonical names, in order of first appearance and with its position.
-    pub(crate) fn hosts<'a>(
+    pub fn hosts<'a>(
         &self,
         written: impl IntoIterator<Item = (&'a str, SourcePos)>,
     ) -> Result<Vec<(String, SourcePos)>, SpannedError> {
@@ -125,7 +125,7 @@ impl HostTable {
     }
 
     /// Takes the racks that the daemons' own settings give, unless a table has given any.
-    pub(crate) fn adopt_racks(&mut self, racks: &[(&str, &str)], place: SourcePos) {
+    pub fn adopt_racks(&mut self, racks: &[(&str, &str)], place: SourcePos) {
         if self.locations.is_empty() {
             let located =
                 racks.iter().filter_map(|(host, rack)| Some((host, site_and_rack(rack)?)));
@@ -135,7 +135,7 @@ impl HostTable {
     }
 
     /// The host's site and rack.
-    pub(crate) fn place(&self, host: &str) -> Option<&(String, String)> {
+    pub fn place(&self, host: &str) -> Option<&(String, String)> {
         self.locations.get(host)
     }
 
@@ -156,11 +156,7 @@ impl HostTable {
     ///
     /// If the table has racks, an unlisted host gets its own rack, and its own site if there are
     /// several, so that no shared failure domain is invented.
-    pub(crate) fn complete(
-        &mut self,
-        hosts: &[&str],
-        invented: &[String],
-    ) -> Vec<(SourcePos, String)> {
+    pub fn complete(&mut self, hosts: &[&str], invented: &[String]) -> Vec<(SourcePos, String)> {
         // A second rack for an assumed server would turn the only real one into a finding.
         let racks = BTreeSet::from_iter(hosts.iter().filter_map(|host| self.place(host)).cloned());
         if let Some(rack) = racks.first().filter(|_| racks.len() == 1) {
@@ -218,7 +214,7 @@ fn site_and_rack(path: &str) -> Option<(String, String)> {
 }
 
 /// The distinct items of a comma-separated list.
-pub(crate) fn bounded_list(text: &str, place: SourcePos) -> Result<Vec<String>, SpannedError> {
+pub fn bounded_list(text: &str, place: SourcePos) -> Result<Vec<String>, SpannedError> {
     let (mut items, mut seen) = (list(text), BTreeSet::new());
     items.retain(|item| seen.insert(item.clone()));
     if NAMES_MAX < items.len() {

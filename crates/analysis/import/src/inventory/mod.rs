@@ -1,22 +1,23 @@
 //! The inventory, which stands between the readers and the scenario.
 //!
-//! Readers state [`Facts`]: the servers that a line names, and the gaps that their files leave.
-//! Only [`reconcile`] assumes a server. It accounts for every fact, and returns the [`Inventory`].
+//! Readers state `Facts`: the servers that a line names, and the gaps that their files leave.
+//! Only `reconcile` assumes a server. It accounts for every fact, and returns the [`Inventory`].
 
 mod correction;
 pub(crate) mod coverage;
 mod facts;
-pub(crate) mod gaps;
+pub mod gaps;
 pub(crate) mod guesses;
-pub(crate) mod hosts;
+pub mod hosts;
 pub(crate) mod reconcile;
-pub(crate) mod unassessed;
+pub mod unassessed;
 mod unstarted;
 
 use std::fmt;
 
 pub(crate) use correction::{Correction, FILE_NAME};
-pub(crate) use facts::{Facts, Installed, LockStore, Need, Server};
+pub(crate) use facts::{Facts, Server};
+pub use facts::{Installed, LockStore, Need};
 pub(crate) use guesses::{assumed_servers, guesses, invented_hosts, markers};
 pub(crate) use reconcile::reconcile;
 

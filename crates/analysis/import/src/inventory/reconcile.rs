@@ -15,11 +15,10 @@ use super::{
 };
 use crate::containers::Container;
 use crate::formats::lines::Line;
+use crate::hadoop::{DATABASE, ZOOKEEPER};
 use crate::importer::cluster::{ImportedProcess, sanitize_name};
 use crate::importer::draft::Draft;
 use crate::same_host;
-use crate::systems::hive::metastore::DATABASE;
-use crate::systems::zookeeper::ZOOKEEPER;
 
 /// More daemons beside another role would not change a failover.
 const BESIDE_MAX: usize = 12;

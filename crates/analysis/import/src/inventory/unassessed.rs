@@ -11,10 +11,10 @@ use super::{Fact, Fate, Inventory, Location};
 use crate::containers::Container;
 use crate::formats::host_files::is_loopback;
 use crate::formats::{text, xml};
+use crate::hadoop::NAMENODE;
 use crate::importer::cluster::sanitize_name;
 use crate::importer::display::{file_name, one_line};
 use crate::importer::draft::Draft;
-use crate::systems::hdfs::NAMENODE;
 use crate::{host_and_port, same_host};
 
 const RANGER: &str = "Ranger";
@@ -26,7 +26,7 @@ const OZONE: &str = "Ozone";
 const OBJECT_STORE: &str = "object storage";
 const TIMELINE: &str = "YARN Timeline Server";
 const OTHER_HDFS: &str = "HDFS at";
-pub(crate) const KERBEROS: &str = "Kerberos KDC";
+pub const KERBEROS: &str = "Kerberos KDC";
 /// The services that simulated daemons or their clients call.
 const DEPENDENCIES: [&str; 9] =
     [RANGER, KMS, SENTRY, LDAP, ATLAS, OZONE, OBJECT_STORE, TIMELINE, KERBEROS];
@@ -106,7 +106,7 @@ const TYPES: [(&str, &str); 10] = [
 ];
 
 /// The name under which a type from an export is listed.
-pub(crate) fn name_of_type(kind: &str) -> String {
+pub fn name_of_type(kind: &str) -> String {
     let known = TYPES.iter().find(|(start, _)| kind.starts_with(start));
     known.map_or_else(|| printable(&shortened(kind)).to_string(), |(_, name)| name.to_string())
 }
@@ -199,7 +199,7 @@ pub(crate) fn collect(
     signs.sort();
 
     // An export lists the Kerberos client even if krb5.conf supplies the KDCs.
-    let has_kdc = draft.cluster.count(crate::systems::hadoop::security::KDC) != 0;
+    let has_kdc = draft.cluster.count(crate::hadoop::KDC) != 0;
     let mut by_name = BTreeMap::new();
     for (place, name) in signs.iter().filter(|(_, name)| !has_kdc || name != KERBEROS) {
         if by_name.len() < SERVICES_MAX {

@@ -1,5 +1,6 @@
 //! Ties Elasticsearch to hadr's commands.
 
+mod import;
 mod rollout;
 mod rules;
 mod simplifications;
@@ -30,7 +31,7 @@ use crate::storage::Storage;
 /// It has no tunings: Elastic warns that other fault detection timeouts make a cluster unstable.
 pub(crate) const INTEGRATION: Integration = Integration {
     audit: Some(hadr_elasticsearch::existing_data::audit),
-    importers: &[hadr_import::ELASTICSEARCH_IMPORTER],
+    importers: &[import::IMPORTER],
     services: SERVICES,
     shards: &[Shards {
         role: ELASTICSEARCH,

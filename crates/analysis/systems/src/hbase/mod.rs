@@ -1,6 +1,7 @@
 //! Ties HBase to hadr's commands.
 
 mod consequences;
+pub(crate) mod import;
 mod rollout;
 mod rules;
 mod simplifications;
@@ -30,6 +31,8 @@ use crate::tuning::{Pause, Tuning};
 use crate::{hdfs, zookeeper};
 
 pub(crate) const INTEGRATION: Integration = Integration {
+    importers: &[import::IMPORTER],
+    beside_hadoop: &[(20, import::read)],
     consequences: &[consequences::wal_roll],
     sessions: &[
         Session {

@@ -4,6 +4,7 @@ pub(crate) mod analysis;
 pub(crate) mod consequences;
 pub(crate) mod copies;
 mod distcp;
+pub(crate) mod import;
 pub mod nameservices;
 pub(crate) mod rollout;
 pub(crate) mod rules;
@@ -51,7 +52,7 @@ use crate::storage::Storage;
 pub(crate) const INTEGRATION: Integration = Integration {
     audit: Some(hadr_hdfs::existing_data::audit),
     // It reads the files of the whole Hadoop stack, which refer to each other.
-    importers: &[hadr_import::IMPORTER],
+    importers: &[crate::hadoop::IMPORTER],
     consequences: &[
         consequences::edit_log_roll,
         consequences::dead_datanodes,

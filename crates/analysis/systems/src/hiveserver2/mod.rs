@@ -1,5 +1,6 @@
 //! Ties HiveServer2 to hadr's commands.
 
+pub(crate) mod import;
 mod rollout;
 mod rules;
 mod simplifications;

@@ -1,6 +1,7 @@
 //! Ties the Hive Metastore to hadr's commands.
 
 mod consequences;
+pub(crate) mod import;
 pub(crate) mod rollout;
 pub(crate) mod rules;
 mod simplifications;

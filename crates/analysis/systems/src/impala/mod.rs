@@ -1,5 +1,6 @@
 //! Ties Impala to hadr's commands.
 
+pub(crate) mod import;
 mod rollout;
 pub(crate) mod rules;
 mod simplifications;

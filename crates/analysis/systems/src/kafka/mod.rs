@@ -1,6 +1,7 @@
 //! Ties Kafka to hadr's commands.
 
 mod copies;
+mod import;
 mod rollout;
 mod rules;
 mod simplifications;
@@ -42,7 +43,8 @@ pub use self::rollout::KAFKA_SERVER;
 
 pub(crate) const INTEGRATION: Integration = Integration {
     audit: Some(hadr_kafka::existing_data::audit),
-    importers: &[hadr_import::KAFKA_IMPORTER],
+    importers: &[import::IMPORTER],
+    beside_hadoop: &[(30, import::exported::read)],
     sessions: &[
         Session {
             holder: "kafka-broker",

@@ -1,5 +1,6 @@
 //! Ties keepalived and LVS to hadr's commands.
 
+pub(crate) mod import;
 pub(crate) mod rules;
 mod simplifications;
 

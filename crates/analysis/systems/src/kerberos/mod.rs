@@ -1,6 +1,7 @@
 //! Ties Kerberos to hadr's commands.
 
 mod consequences;
+mod import;
 pub(crate) mod rollout;
 mod rules;
 
@@ -25,7 +26,7 @@ use crate::server_state::servers::{Check, Servers, disk, needs_repair};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     audit: Some(hadr_kerberos::existing_data::audit),
-    importers: &[hadr_import::KRB5_IMPORTER],
+    importers: &[import::IMPORTER],
     consequences: &[consequences::ticket_expiry, consequences::drift_beyond_skew],
     services: SERVICES,
     facts: FACTS,

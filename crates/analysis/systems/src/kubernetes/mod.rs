@@ -1,6 +1,7 @@
 //! Ties Kubernetes to hadr's commands.
 
 mod consequences;
+pub(crate) mod import;
 mod rules;
 mod simplifications;
 
@@ -24,7 +25,7 @@ use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::server_state::servers::{Check, Servers};
 
 pub(crate) const INTEGRATION: Integration = Integration {
-    importers: &[hadr_import::KUBERNETES_IMPORTER],
+    importers: &[import::IMPORTER],
     consequences: &[consequences::pod_eviction],
     services: SERVICES,
     facts: FACTS,

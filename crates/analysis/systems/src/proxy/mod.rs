@@ -1,5 +1,7 @@
 //! Ties HAProxy to hadr's commands.
 
+pub(crate) mod import;
+
 use crate::failures::Failure;
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;

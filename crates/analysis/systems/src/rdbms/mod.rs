@@ -1,6 +1,7 @@
 //! Ties the relational databases and their failover managers to hadr's commands.
 
 mod copies;
+pub(crate) mod import;
 pub(crate) mod rules;
 mod scripts;
 mod simplifications;

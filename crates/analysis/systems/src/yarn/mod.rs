@@ -1,6 +1,7 @@
 //! Ties YARN to hadr's commands.
 
 mod consequences;
+pub(crate) mod import;
 pub(crate) mod rollout;
 mod rules;
 mod simplifications;
@@ -27,6 +28,8 @@ use crate::tuning::Tuning;
 use crate::zookeeper;
 
 pub(crate) const INTEGRATION: Integration = Integration {
+    importers: &[import::IMPORTER],
+    beside_hadoop: &[(10, import::read)],
     consequences: &[consequences::unhealthy_nodes],
     sessions: &[Session {
         holder: "resourcemanager",

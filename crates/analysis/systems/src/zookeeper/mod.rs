@@ -1,6 +1,7 @@
 //! Ties ZooKeeper to hadr's commands.
 
 pub(crate) mod ensemble;
+pub(crate) mod import;
 mod rollout;
 pub(crate) mod rules;
 mod session_timeouts;

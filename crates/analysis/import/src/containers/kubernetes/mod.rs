@@ -38,37 +38,37 @@ const AUXILIARY: [&str; 17] = [
 ];
 
 #[derive(Clone, Copy)]
-pub(crate) struct Resource<'a> {
-    pub(crate) kind: &'a str,
-    pub(crate) name: &'a str,
+pub struct Resource<'a> {
+    pub kind: &'a str,
+    pub name: &'a str,
     /// Empty if the manifest leaves it to the command line.
     pub(crate) namespace: &'a str,
-    pub(crate) node: &'a Node,
+    pub node: &'a Node,
 }
 
 impl Resource<'_> {
-    pub(crate) fn label(&self) -> String {
+    pub fn label(&self) -> String {
         format!("{} {}", plain_name(self.kind), plain_name(self.name))
     }
 
-    pub(crate) fn is_beside(&self, other: &Resource<'_>) -> bool {
+    pub fn is_beside(&self, other: &Resource<'_>) -> bool {
         self.namespace == other.namespace || self.namespace.is_empty() || other.namespace.is_empty()
     }
 }
 
 /// Derives a system's files from the custom resources of its Kubernetes operator.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Operator {
+pub struct Operator {
     /// The start of the kinds that it reads.
-    pub(crate) kind_prefix: &'static str,
+    pub kind_prefix: &'static str,
     /// Its kinds that run nothing.
-    pub(crate) auxiliary_kinds: &'static [&'static str],
+    pub auxiliary_kinds: &'static [&'static str],
     /// It is given the name of the cluster that the user selected.
-    pub(crate) add: fn(&Resources<'_>, Option<&str>, &mut Output<'_>) -> Result<(), Diagnostic>,
+    pub add: fn(&Resources<'_>, Option<&str>, &mut Output<'_>) -> Result<(), Diagnostic>,
 }
 
 /// The resources of each kind, in the order of the files.
-pub(crate) struct Resources<'a>(BTreeMap<&'a str, Vec<Resource<'a>>>);
+pub struct Resources<'a>(BTreeMap<&'a str, Vec<Resource<'a>>>);
 
 impl<'a> Resources<'a> {
     pub(crate) fn of(roots: &'a [Node], systems: &Systems) -> Result<Resources<'a>, Diagnostic> {
@@ -104,7 +104,7 @@ impl<'a> Resources<'a> {
         Ok(Resources(kinds))
     }
 
-    pub(crate) fn of_kind(&self, kind: &str) -> &[Resource<'a>] {
+    pub fn of_kind(&self, kind: &str) -> &[Resource<'a>] {
         self.0.get(kind).map_or(&[], Vec::as_slice)
     }
 

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use hadr_check::{Design, Finding, Origin, Rule, Severity};
-use hadr_import::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY, name_list};
+use hadr_import::name_list;
 use hadr_scenario::RawSetting;
 use hadr_scenario::syntax::diagnostic::distance;
 
 use super::{NODE, ROLES, removed};
+use crate::elasticsearch::import::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
 
 pub(super) const REJECTED: Rule = Rule {
     id: "elasticsearch/rejected-setting",

@@ -2,11 +2,11 @@
 
 use hadr_check::overrides::process_setting;
 use hadr_check::{Fault, Finding, Rule, Severity, Symptom, fault};
-use hadr_import::NO_SEEDS;
 use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::{ADMIN, Cluster, NODE, OUTAGE, ROLES, SEEDS, kill};
+use crate::elasticsearch::import::NO_SEEDS;
 
 pub(super) const FEW: Rule = Rule {
     id: "elasticsearch/few-masters",

@@ -8,12 +8,12 @@ use hadr_check::{
     Clients, Design, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, Workload, fault,
 };
 use hadr_core::engine::time::SimDuration;
-use hadr_import::read_timeout;
 use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
 
 use super::promotable::{commits_may_block, has_patroni, members};
 use super::replication::{GROUP_NAME, GROUPS, promotion, replicated};
+use crate::hms::import::metastore::read_timeout;
 use crate::hms::rules::keys::{DATABASE_URL, SOCKET_TIMEOUT, TIMEOUT_MAX};
 use crate::hms::rules::table_creators;
 

@@ -1,9 +1,0 @@
-//! The servers that are assumed where the files list none.
-
-use crate::inventory::gaps::Hosts::Numbered;
-use crate::inventory::gaps::{Gap, all};
-
-pub(crate) const IMPALADS: Gap = all(3, Numbered("impalad")).because("no file lists the impalads");
-pub(crate) const STATESTORED: Gap =
-    all(1, Numbered("statestored")).because("no file has Impala's flags");
-pub(crate) const CATALOGD: Gap = all(1, Numbered("catalogd")).because("no file has Impala's flags");

@@ -1,7 +1,0 @@
-//! The servers that are assumed where the files list none.
-
-use crate::inventory::gaps::Hosts::Numbered;
-use crate::inventory::gaps::{Gap, all};
-
-pub(super) const KDCS: Gap =
-    all(2, Numbered("kdc")).because("the default realm lists no KDC, so DNS names them");

@@ -1,7 +1,0 @@
-//! The servers that are assumed where the files list none.
-
-use crate::inventory::gaps::Hosts::Single;
-use crate::inventory::gaps::{Gap, all};
-
-pub(crate) const LOAD_BALANCER: Gap =
-    all(1, Single("haproxy")).because("no file names the load balancer's hosts");

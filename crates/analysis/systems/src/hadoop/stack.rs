@@ -1,0 +1,496 @@
+//! Places the Hive, Impala and database processes and their load balancers.
+//!
+//! Impala's flags follow `global-flags.cc` and `statestore.cc`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_import::formats::host_files::is_loopback;
+use hadr_import::formats::lines::Line;
+use hadr_import::formats::options::parse_bool;
+use hadr_import::hadoop::resources::Resources;
+use hadr_import::hadoop::{CATALOGD, DATABASE, IMPALAD};
+use hadr_import::importer::cluster::{Cluster, ImportedProcess, sanitize_name};
+use hadr_import::inventory::hosts::HostTable;
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_scenario::vocabulary::Vocabulary;
+
+use crate::hiveserver2::import as hiveserver2;
+use crate::hms::import as hive;
+use crate::hms::import::metastore;
+use crate::hms::import::metastore::{Backends, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
+use crate::impala::import as impala;
+use crate::keepalived::import::vrrp::Keepalived;
+use crate::proxy::import as proxy;
+use crate::proxy::import::haproxy::{BACKUP, HaproxyConfig, Section};
+use crate::rdbms::import as rdbms;
+use crate::rdbms::import::mysql_servers::MysqlServer;
+use crate::rdbms::import::{mysql_servers, patroni};
+
+pub(crate) const STATESTORED: &str = "statestored";
+const IMPALA_PROXY: &str = "impala-proxy";
+
+const MANAGER: &str = "database-manager";
+/// Selects the clusters in which Orchestrator may replace the primary.
+const FILTERS: &str = "RecoverMasterClusterFilters";
+
+/// Modelled only for database load balancers.
+const HTTPCHK: &str = "httpchk";
+
+/// `metastore.thrift.port`
+pub(crate) const METASTORE_PORTS: &[&str] = &["9083"];
+/// `hs2_port`, `beeswax_port`, `hs2_http_port`
+const IMPALAD_PORTS: &[&str] = &["21050", "21000", "28000"];
+/// Ports of MySQL and PostgreSQL.
+const DATABASE_PORTS: &[&str] = &["3306", "5432"];
+/// (backend ports, backend role, load balancer role).
+const BALANCED: [(&[&str], &str, &str); 4] = [
+    (METASTORE_PORTS, METASTORE, METASTORE_PROXY),
+    (IMPALAD_PORTS, IMPALAD, IMPALA_PROXY),
+    (DATABASE_PORTS, DATABASE, DATABASE_PROXY),
+    (hiveserver2::PORTS, hiveserver2::SERVER, hiveserver2::PROXY),
+];
+
+type Hosts = Vec<(String, SourcePos)>;
+
+/// The parsed files other than Hadoop's and ZooKeeper's.
+#[derive(Default)]
+pub(crate) struct Stack {
+    pub(crate) hive: Option<Resources>,
+    pub(crate) my_cnf: Option<Vec<Line>>,
+    pub(crate) mysql_servers: Vec<MysqlServer>,
+    /// The files of all members, concatenated.
+    pub(crate) patroni: Option<Vec<Line>>,
+    /// Orchestrator's configuration.
+    pub(crate) manager: Option<Vec<Line>>,
+    pub(crate) haproxy: Option<HaproxyConfig>,
+    pub(crate) keepalived: Option<Keepalived>,
+    pub(crate) flags: Option<Vec<Line>>,
+    /// Metastore settings inferred from several files.
+    pub(crate) derived: Vec<Line>,
+    pub(crate) hive_servers: hiveserver2::Exported,
+}
+
+impl Stack {
+    pub(crate) const fn is_empty(&self) -> bool {
+        let databases = (&self.my_cnf, &self.patroni, &self.manager);
+        let balancers = (&self.haproxy, &self.keepalived);
+        let files = (&self.hive, databases, balancers, &self.flags);
+        matches!(files, (None, (None, None, None), (None, None), None))
+    }
+
+    /// Whether the virtual IP of `keepalived.conf` moves between the hosts that run HAProxy.
+    fn has_vip_for_haproxy(&self) -> bool {
+        let Some(keepalived) = self.keepalived.as_ref().filter(|it| it.is_plain_vrrp()) else {
+            return false;
+        };
+        let may_serve_metastores =
+            keepalived.mentions_metastore || self.hive.is_some() && !keepalived.mentions_haproxy;
+        self.sections(METASTORE_PORTS).next().is_some()
+            || self.haproxy.as_ref().is_some_and(has_known_backends) && !may_serve_metastores
+    }
+
+    /// Drops a `keepalived.conf` that serves neither HAProxy nor Metastores, and returns whether it
+    /// did. `is_alone` means that there is no other file to say what it serves.
+    pub(crate) fn leave_out_foreign_vip(&mut self, cluster: &mut Cluster, is_alone: bool) -> bool {
+        let has_use = is_alone || self.hive.is_some() || self.has_vip_for_haproxy();
+        let foreign = self.keepalived.take_if(|it| !has_use && !it.mentions_metastore);
+        foreign.inspect(|keepalived| keepalived.leave_out(cluster)).is_some()
+    }
+
+    /// Adds all processes to `cluster`.
+    pub(crate) fn add(
+        &mut self,
+        mut cluster: Cluster,
+        table: &HostTable,
+    ) -> Result<Cluster, SpannedError> {
+        let [thrift, jdbc] = self.hive.as_ref().map(metastore::ports).unwrap_or_default();
+        let thrift = self.select_section(METASTORE_PORTS, thrift, &mut cluster);
+        let jdbc = self.select_section(DATABASE_PORTS, jdbc, &mut cluster);
+        let mut metastores = self.backend_hosts(METASTORE_PORTS, table)?;
+        let has_vip_for_haproxy = self.has_vip_for_haproxy();
+        let keepalived =
+            self.keepalived.as_ref().filter(|_| metastores.is_empty() && !has_vip_for_haproxy);
+        let uri_count = self.hive.as_ref().map_or(0, metastore::uri_count);
+        if let Some(keepalived) = keepalived {
+            metastores = keepalived.metastores(uri_count, table)?;
+        }
+        let mut has_metastore_front = !metastores.is_empty()
+            || keepalived.is_some_and(|it| it.has_vip_on_metastores(uri_count));
+        let mut databases = self.backend_hosts(DATABASE_PORTS, table)?;
+        if let Some(lines) = &mut self.patroni {
+            databases = patroni::members(lines, table)?;
+            cluster.is_postgres = true;
+        }
+        if let Some(hive) = &mut self.hive {
+            let backends = [
+                &Backends { hosts: has_metastore_front.then_some(&metastores), binds: thrift },
+                &Backends { hosts: (!databases.is_empty()).then_some(&databases), binds: jdbc },
+            ];
+            cluster = metastore::add(cluster, hive, (table, backends))?;
+        }
+        let jdbc_hosts = Vec::from_iter(cluster.hosts_of(DATABASE).cloned());
+        if cluster.count(METASTORE) != 0 && cluster.count(METASTORE_PROXY) == 0 {
+            has_metastore_front = false;
+            for (host, place) in std::mem::take(&mut metastores) {
+                match cluster.runs(METASTORE, &host) {
+                    true => cluster.facts.refer(METASTORE, &host, place),
+                    false => {
+                        let reason = "clients call only the Metastores that they name";
+                        cluster.facts.state_unmodelled(METASTORE, (&host, place), reason);
+                    }
+                }
+            }
+        }
+        // Patroni lists the databases too, so only HAProxy's sections show a load balancer.
+        let lacks_proxy = self.hive.is_none() && self.sections(DATABASE_PORTS).next().is_some();
+        add_balanced(&mut cluster, &databases, DATABASE, lacks_proxy.then_some(DATABASE_PROXY));
+        let is_backend = |host: &&String| databases.iter().any(|(own, _)| own == *host);
+        let own = jdbc_hosts.first().filter(is_backend);
+        if let Some(primary) = own.or(databases.first().map(|(host, _)| host)) {
+            cluster.facts.put_first(DATABASE, primary);
+        }
+        if let Some(lines) = self.my_cnf.as_mut().filter(|_| !cluster.is_postgres && !cluster.derby)
+        {
+            mysql_servers::add(&self.mysql_servers, lines, &mut cluster, table);
+        }
+        let lacks_proxy = self.hive.is_none() && keepalived.is_none();
+        add_balanced(&mut cluster, &metastores, METASTORE, lacks_proxy.then_some(METASTORE_PROXY));
+        if let Some(keepalived) = keepalived {
+            let is_used = self.hive.is_none() || cluster.count(METASTORE_PROXY) != 0;
+            keepalived.add(&mut cluster, has_metastore_front && is_used, table)?;
+        }
+        let impalads = self.backend_hosts(IMPALAD_PORTS, table)?;
+        add_balanced(&mut cluster, &impalads, IMPALAD, Some(IMPALA_PROXY));
+        if let Some(flags) = &mut self.flags {
+            add_impala_daemons(&mut cluster, flags, table)?;
+        }
+        if let Some((_, place)) = impalads.first().filter(|_| self.flags.is_none()) {
+            cluster.facts.lack(STATESTORED, &impala::gaps::STATESTORED, *place);
+            cluster.facts.lack(CATALOGD, &impala::gaps::CATALOGD, *place);
+        }
+        self.add_missing_dependencies(&mut cluster);
+        if let Some(lines) = &mut self.patroni {
+            patroni::add(&mut cluster, lines, table)?;
+        }
+        let backends = self.backend_hosts(hiveserver2::PORTS, table)?;
+        hiveserver2::add(
+            &mut cluster,
+            self.hive.as_mut().unwrap_or(&mut Resources::default()),
+            (backends, &self.hive_servers),
+            table,
+        )?;
+        if let Some(keepalived) = self.keepalived.as_ref().filter(|_| has_vip_for_haproxy) {
+            for (_, _, proxy) in BALANCED {
+                keepalived.add_proxies(proxy, &mut cluster, table)?;
+            }
+        }
+        if let Some(lines) = &mut self.manager {
+            add_manager(&mut cluster, lines);
+        }
+        if !databases.is_empty() && !cluster.facts.expects(DATABASE_PROXY) {
+            self.connect_directly(&jdbc_hosts, &mut cluster);
+        }
+        Ok(cluster)
+    }
+
+    /// Among the sections with backends on `ports`, moves the one that clients use to the front and
+    /// drops those with different servers, such as a read pool. Returns its non-standard listening
+    /// ports.
+    fn select_section(
+        &mut self,
+        ports: &[&str],
+        client_port: Option<String>,
+        cluster: &mut Cluster,
+    ) -> Vec<String> {
+        let Some(HaproxyConfig { sections, .. }) = &mut self.haproxy else { return Vec::new() };
+        let is_usual = |port: &String| ports.contains(&port.as_str());
+        let mut own =
+            Vec::from_iter(sections.extract_if(.., |section| has_backend_on(section, ports)));
+        own.sort_by_key(|section| {
+            let is_used = client_port.as_ref().is_some_and(|port| section.binds.contains(port));
+            (!is_used, !section.binds.iter().any(is_usual), section.is_conditional)
+        });
+        let Some(first) = own.first().cloned() else { return Vec::new() };
+        let hosts = |section: &Section| {
+            BTreeSet::from_iter(section.servers.iter().map(|server| server.host.clone()))
+        };
+        let (pool, title) = (hosts(&first), shortened(&first.title));
+        for other in own.extract_if(.., |other| hosts(other) != pool) {
+            let note =
+                format!("skipping `{}`: its servers differ from those of `{title}`", other.title);
+            cluster.note(other.place, &note);
+            for server in other.servers.iter().filter(|server| !pool.contains(&server.host)) {
+                let (host, reason) = (sanitize_name(&server.host), "clients use another section");
+                cluster.facts.state_unmodelled("backend", (&host, server.place), reason);
+            }
+        }
+        sections.extend(own);
+        first.binds.into_iter().filter(|port| !is_usual(port)).collect()
+    }
+
+    /// Restricts Metastores to the hosts in the JDBC URL. The driver cannot reach any other, even
+    /// after a promotion.
+    fn connect_directly(&mut self, jdbc_hosts: &[String], cluster: &mut Cluster) {
+        let Some(place) = self.hive.as_ref().and_then(metastore::jdbc_url_position) else { return };
+        if self.sections(DATABASE_PORTS).next().is_some() {
+            cluster.note(
+                place,
+                "this URL connects directly to the databases; skipping their load balancer",
+            );
+        }
+        let named =
+            (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| jdbc_hosts.contains(host));
+        let named = Vec::from_iter(named.map(|(number, _)| format!("db{number}")));
+        // Patroni always has a second member, even if no file names it.
+        let least = if self.patroni.is_some() { rdbms::gaps::DATABASE_REPLICA.count } else { 0 };
+        if named.len() < cluster.count(DATABASE).max(least) {
+            let note = "this URL omits some databases; if one of those is promoted, clients cannot \
+                        reach it";
+            cluster.note(place, note);
+            // Without Metastore servers, each client embeds its own.
+            let only = cluster.facts.expects(METASTORE).then(|| METASTORE.to_string());
+            self.derived.push(Line {
+                only,
+                ..Line::new("hadr.metastore.databases", named.join(","), place)
+            });
+        }
+    }
+
+    /// The HAProxy sections with backends on `ports`.
+    fn sections(&self, ports: &[&str]) -> impl Iterator<Item = &Section> {
+        let sections = self.haproxy.iter().flat_map(|balancers| &balancers.sections);
+        sections.filter(move |section| has_backend_on(section, ports))
+    }
+
+    /// The hosts behind these ports, backups last.
+    fn backend_hosts(&self, ports: &[&str], table: &HostTable) -> Result<Hosts, SpannedError> {
+        let mut servers = Vec::from_iter(self.sections(ports).flat_map(|section| &section.servers));
+        servers.sort_by_key(|server| server.is_backup);
+        table.hosts(servers.iter().map(|server| (server.host.as_str(), server.place)))
+    }
+
+    /// States the need for a Metastore, database or semi-synchronous replica.
+    fn add_missing_dependencies(&self, cluster: &mut Cluster) {
+        let settings = self.my_cnf.iter().flatten().chain(self.flags.iter().flatten());
+        let place = settings.map(|line| line.place).min().unwrap_or_default();
+        let has_impala = cluster.facts.expects(CATALOGD);
+        if !cluster.facts.expects(METASTORE) && (has_impala || self.hive.is_none()) {
+            let gap =
+                if has_impala { &hive::gaps::METASTORE } else { &hive::gaps::SUPPORTING_METASTORE };
+            cluster.facts.lack(METASTORE, gap, place);
+        }
+        cluster.facts.lack(DATABASE, &rdbms::gaps::DATABASE, place);
+        let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
+        if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
+            cluster.note_unmodelled(
+                line.place,
+                "Galera is not modelled; using a primary with replicas instead",
+            );
+        }
+        let enabled = |sides: [&str; 2]| {
+            let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));
+            let mut lines = self.my_cnf.iter().flatten();
+            lines.find(|line| {
+                keys.contains(&line.key) && parse_bool("mysql", &line.value) == Some(true)
+            })
+        };
+        let Some(line) = enabled(["master", "source"]) else { return };
+        if enabled(["slave", "replica"]).is_none() {
+            let note = "no file enables rpl_semi_sync_slave_enabled; assuming the replicas enable \
+                        it (otherwise none acknowledges, and replication falls back to \
+                        asynchronous)";
+            cluster.note(line.place, note);
+        }
+        cluster.facts.lack(DATABASE, &rdbms::gaps::DATABASE_REPLICA, line.place);
+    }
+
+    /// Returns the load balancer settings and notes skipped sections. Settings that differ between
+    /// load balancers become per-role overrides.
+    pub(crate) fn settings(
+        &self,
+        cluster: &mut Cluster,
+        table: &HostTable,
+        vocabulary: &Vocabulary,
+    ) -> Result<Vec<Line>, SpannedError> {
+        let sections = self.haproxy.iter().flat_map(|balancers| &balancers.sections);
+        for section in sections
+            .filter(|section| !BALANCED.iter().any(|(ports, ..)| has_backend_on(section, ports)))
+        {
+            let title = &section.title;
+            let note = "is skipped: it has no Metastore, Impala or database backends";
+            let note = format!("`{title}` {note}");
+            cluster.note(section.place, &note);
+        }
+        let (mut lines, mut balancers) = (Vec::new(), Vec::new());
+        for (ports, role, proxy) in BALANCED {
+            let mut sections = self.sections(ports);
+            let Some(first) = sections.next() else { continue };
+            sections.for_each(|other| lines.extend(ignored_settings(other, first, cluster)));
+            let mut settings = first.settings.clone();
+            if role != DATABASE {
+                lines.extend(settings.remove(HTTPCHK).map(|line| first.unread(&line)));
+            } else if cluster.is_postgres && !settings.contains_key(HTTPCHK) {
+                let (value, note) = match first.has_custom_check {
+                    true => ("yes", "assuming the custom health check finds the primary"),
+                    false => ("no", "HAProxy also routes writes to standbys"),
+                };
+                cluster.note(first.place, &format!("no `option httpchk`: {note}"));
+                settings.insert(HTTPCHK.to_string(), Line::new(HTTPCHK, value, first.place));
+            }
+            let short = vocabulary.role(role).map_or(role, |role| role.short);
+            let backups = backups(first, (role, short), cluster, table)?;
+            settings.extend(backups.map(|line| (line.key.clone(), line)));
+            balancers.push((proxy, settings));
+        }
+        for (nth, (proxy, settings)) in balancers.iter().enumerate() {
+            for line in settings.values() {
+                match balancers.iter().all(|(_, other)| has_setting(other, line)) {
+                    true => lines.extend((nth == 0).then(|| line.clone())),
+                    false => lines.push(Line { only: Some(proxy.to_string()), ..line.clone() }),
+                }
+            }
+        }
+        Ok(lines)
+    }
+}
+
+fn has_setting(settings: &BTreeMap<String, Line>, line: &Line) -> bool {
+    settings.get(&line.key).is_some_and(|one| one.value == line.value)
+}
+
+/// The settings of `other` that are ignored because `first` has the same servers.
+fn ignored_settings(other: &Section, first: &Section, cluster: &mut Cluster) -> Vec<Line> {
+    let differs = other.settings.values().filter(|line| !has_setting(&first.settings, line));
+    let unread: Vec<Line> = differs.map(|line| other.unread(line)).collect();
+    if !unread.is_empty() || other.settings.len() != first.settings.len() {
+        let note = format!("the settings of `{}` are also used for `{}`", first.title, other.title);
+        cluster.note(other.place, &note);
+    }
+    unread
+}
+
+/// The section's `backup` servers, by generated process name.
+fn backups(
+    section: &Section,
+    (role, short): (&str, &str),
+    cluster: &Cluster,
+    table: &HostTable,
+) -> Result<Option<Line>, SpannedError> {
+    let backups = || section.servers.iter().filter(|server| server.is_backup);
+    let hosts = table.hosts(backups().map(|server| (server.host.as_str(), server.place)))?;
+    let names = (1..)
+        .zip(cluster.hosts_of(role))
+        .filter(|(_, host)| hosts.iter().any(|(own, _)| own == *host));
+    let names: Vec<String> = names.map(|(number, _)| format!("{short}{number}")).collect();
+    Ok(backups().next().map(|first| Line::new(BACKUP, names.join(","), first.place)))
+}
+
+/// Whether HAProxy balances any modelled service.
+pub(crate) fn has_known_backends(config: &HaproxyConfig) -> bool {
+    config
+        .sections
+        .iter()
+        .any(|section| BALANCED.iter().any(|(ports, ..)| has_backend_on(section, ports)))
+}
+
+fn has_backend_on(section: &Section, ports: &[&str]) -> bool {
+    section.servers.iter().any(|server| ports.contains(&server.port.as_str()))
+}
+
+/// Adds the backends. `proxy` is their load balancer, if no client configuration places it.
+fn add_balanced(
+    cluster: &mut Cluster,
+    hosts: &[(String, SourcePos)],
+    role: &'static str,
+    proxy: Option<&'static str>,
+) {
+    for (host, place) in hosts {
+        match cluster.runs(role, host) {
+            true => cluster.facts.refer(role, host, *place),
+            false => cluster.facts.state(host, ImportedProcess::new(role), *place),
+        }
+    }
+    if let Some((proxy, (_, place))) = proxy.zip(hosts.first()) {
+        cluster.facts.lack(proxy, &proxy::gaps::LOAD_BALANCER, *place);
+    }
+}
+
+/// Adds Orchestrator if it is allowed to replace a primary.
+fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
+    let first = lines.first().map(|line| line.place).unwrap_or_default();
+    // The placeholder in the sample file matches no cluster.
+    let is_filter =
+        |line: &&mut Line| line.key == FILTERS && !["", "_master_pattern_"].contains(&&*line.value);
+    let mut filters = lines.iter_mut().filter(is_filter).peekable();
+    if filters.peek().is_none() {
+        cluster.note(
+            first,
+            &format!("{FILTERS} is not configured, so Orchestrator never promotes a replica"),
+        );
+        return;
+    }
+    for line in filters {
+        line.used = true;
+        if !["*", ".*"].contains(&&*line.value) {
+            cluster.note(line.place, &format!("assuming {FILTERS} matches this cluster"));
+        }
+    }
+    cluster.facts.state_unnamed("orchestrator", ImportedProcess::new(MANAGER), first);
+    cluster.facts.lack(DATABASE, &rdbms::gaps::DATABASE_REPLICA, first);
+}
+
+fn add_impala_daemons(
+    cluster: &mut Cluster,
+    flags: &mut [Line],
+    table: &HostTable,
+) -> Result<(), SpannedError> {
+    let first = flags.iter().map(|line| line.place).min().unwrap_or_default();
+    let mut take = |name: &str| {
+        let line = flags.iter_mut().rfind(|line| line.key == name)?;
+        line.used = true;
+        let (value, place) = (line.value.clone(), line.place);
+        // Each daemon repeats an HA switch.
+        let repeats = flags.iter_mut().filter(|line| line.key == name && line.value == value);
+        repeats.for_each(|line| line.used |= name.starts_with("enable_"));
+        Some((value, place))
+    };
+    let is_ha = |flag: Option<(String, SourcePos)>| {
+        flag.is_some_and(|(value, _)| parse_bool("impala", &value) == Some(true))
+    };
+    let statestoreds = ["state_store_host", "state_store_2_host", "state_store_peer_host"];
+    let statestoreds: Vec<_> = statestoreds.map(&mut take).into_iter().flatten().collect();
+    let two_statestoreds = is_ha(take("enable_statestored_ha"));
+    let catalogds = take("catalog_service_host").into_iter().collect();
+    let two_catalogds = is_ha(take("enable_catalogd_ha"));
+    let daemons =
+        [(STATESTORED, statestoreds, two_statestoreds), (CATALOGD, catalogds, two_catalogds)];
+    for (role, named, is_ha) in daemons {
+        if cluster.count(role) != 0 {
+            continue; // An export has placed them.
+        }
+        let named = named.iter().map(|(host, place)| (host.as_str(), *place));
+        let mut hosts = table.hosts(named.filter(|(host, _)| !is_loopback(host)))?;
+        let count = 1 + usize::from(is_ha);
+        if count < hosts.len() {
+            cluster.note(
+                first,
+                &format!("importing only one {role}: a second needs --enable_{role}_ha"),
+            );
+            for (host, place) in hosts.split_off(count) {
+                cluster.facts.state_unmodelled(role, (&host, place), "its HA flag is not set");
+            }
+        }
+        for (host, place) in &hosts {
+            cluster.facts.state(host, ImportedProcess::new(role), *place);
+        }
+        // The flags give their number.
+        for number in hosts.len() + 1..=count {
+            let note = format!("no host is configured for a {role}; assuming a separate host");
+            cluster.note(first, &note);
+            let label = format!("{role}{number}");
+            cluster.facts.state_unnamed(&label, ImportedProcess::new(role), first);
+        }
+    }
+    cluster.facts.lack(IMPALAD, &impala::gaps::IMPALADS, first);
+    Ok(())
+}

@@ -1,0 +1,7 @@
+//! The servers that are assumed where the files list none.
+
+use hadr_import::inventory::gaps::Hosts::Single;
+use hadr_import::inventory::gaps::{Gap, all};
+
+pub(crate) const LOAD_BALANCER: Gap =
+    all(1, Single("haproxy")).because("no file names the load balancer's hosts");

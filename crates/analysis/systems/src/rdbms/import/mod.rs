@@ -1,0 +1,50 @@
+//! The Metastore's databases: MySQL, MariaDB and Orchestrator, and PostgreSQL under Patroni.
+
+pub(crate) mod gaps;
+pub(crate) mod mysql_servers;
+pub(crate) mod patroni;
+
+use hadr_import::FileFlag;
+use hadr_import::formats::options::GROUPS;
+use hadr_import::hadoop::flags::{MY_CNF, PATRONI_YML};
+use hadr_import::importer::FileKind;
+
+pub(crate) const ORCHESTRATOR_CONF: FileFlag =
+    FileFlag::single("--orchestrator-conf", "orchestrator.conf.json for MySQL failover");
+
+pub(crate) const MY_CNF_FILE: FileKind = FileKind {
+    is_idle: |sample| !sample.is_given && !is_my_cnf(sample.text),
+    is_combined: true,
+    ..FileKind::named(MY_CNF, &["my.cnf"])
+};
+pub(crate) const PATRONI_FILE: FileKind =
+    FileKind { is_combined: true, ..FileKind::named(PATRONI_YML, &["patroni.yml"]) };
+pub(crate) const ORCHESTRATOR_FILE: FileKind =
+    FileKind::named(ORCHESTRATOR_CONF, &["orchestrator.conf.json"]);
+
+pub(crate) fn is_my_cnf(text: &str) -> bool {
+    let mut groups =
+        text.lines().filter_map(|line| line.trim().strip_prefix('[')?.split(']').next());
+    let is_version = |c: char| c.is_ascii_digit() || ".-".contains(c);
+    groups.any(|group| GROUPS.contains(&group.trim().trim_end_matches(is_version)))
+}
+
+pub(crate) fn is_patroni_yml(text: &str) -> bool {
+    let has = |key: &str| text.contains(&format!("{key}:")) || text.contains(&format!("{key}\":"));
+    ["dcs", "restapi", "connect_address", "loop_wait", "nofailover"].into_iter().any(has)
+        || has("postgresql") && ["scope", "parameters", "data_dir"].into_iter().any(has)
+}
+
+pub(crate) fn is_orchestrator_conf(text: &str) -> bool {
+    let starts = [
+        "MySQLTopology",
+        "MySQLOrchestrator",
+        "Recover",
+        "InstancePoll",
+        "FailureDetection",
+        "FailMaster",
+        "DelayMaster",
+        "ApplyMySQL",
+    ];
+    starts.iter().any(|start| text.contains(&format!("\"{start}")))
+}

@@ -1,0 +1,7 @@
+//! The servers that are assumed where the files list none.
+
+use hadr_import::inventory::gaps::Hosts::Numbered;
+use hadr_import::inventory::gaps::{Gap, all};
+
+pub(super) const NODE_MANAGERS: Gap =
+    all(3, Numbered("unknown-nm")).because("no file lists the NodeManagers");
