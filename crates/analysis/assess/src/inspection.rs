@@ -34,6 +34,7 @@ pub struct Source {
 impl FileReader for Source {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
         match &self.import {
+            // This is the text that `hadr import` writes, so that an error can cite its line.
             Some(import) if path == IMPORTED => Ok(import.imported.toml.as_bytes().to_vec()),
             Some(_) | None => self.files.read(path),
         }
