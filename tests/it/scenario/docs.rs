@@ -40,7 +40,7 @@ fn of_field(field: &Field, into: &mut Vec<&'static str>) {
 fn every_field_and_kind_is_described() {
     let mut names = Vec::new();
     ROOT.iter().for_each(|field| of_field(field, &mut names));
-    for name in names.iter().chain(KINDS).copied() {
+    for name in names.iter().chain(KINDS) {
         let inline = [format!("`{name}`"), format!("`{name} ="), format!("{name} = ")];
         let topology_tables = [format!("[[topology.{name}]]"), format!("[topology.{name}]")];
         let network_tables = [format!("[network.{name}]"), format!("[[network.{name}]]")];

@@ -39,11 +39,14 @@ pub fn oversized_quorums<'a>(
     oversized.map(|((role, group), voters)| OversizedQuorum { role, group, voters }).collect()
 }
 
+/// Returns a server's effective value of a key.
+type Setting<'a> = &'a dyn Fn(&str) -> String;
+
 /// A role whose servers form a quorum.
 pub(crate) struct Voters {
     pub(crate) role: &'static str,
     /// Decides from a server's effective settings whether it votes.
-    pub(crate) votes: fn(&dyn Fn(&str) -> String) -> bool,
+    pub(crate) votes: fn(Setting<'_>) -> bool,
     /// What to do if there are too many.
     pub(crate) fix: &'static str,
 }

@@ -101,8 +101,8 @@ impl Bill {
     ) {
         let estate = deployments[0].estate;
         let mut push = |kind, site, amount: Option<u64>| {
-            let mut cost = CostParts::default();
-            cost.network = amount.expect("the search buys only links that are on offer");
+            let network = amount.expect("the search buys only links that are on offer");
+            let cost = CostParts { network, ..CostParts::default() };
             self.shared.push((SharedCost { kind, site, cost }, true));
         };
 

@@ -33,7 +33,7 @@ pub fn replication_links(scenario: &Scenario) -> Vec<ReplicationLink> {
     let mut found = cluster_links(scenario);
     let name = |site: usize| scenario.topology.sites[site].name.clone();
     for backup in &scenario.backups {
-        let source = scenario.source_of(&backup);
+        let source = scenario.source_of(backup);
         let Some(site) = backup.site.filter(|site| *site != source) else { continue };
         let interval_s = Some(backup.interval.as_nanos().div_ceil(1_000_000_000));
         let (from, to) = (name(source), name(site));

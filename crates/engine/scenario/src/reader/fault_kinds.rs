@@ -59,7 +59,6 @@ impl PlanReader<'_> {
             return Err(SpannedError::unknown(key.place, "key", name, rows.keys().copied()));
         };
         found.key.check(&text).map_err(|reason| {
-            let name = name;
             let hint = "to simulate a daemon that cannot start with an invalid value, use `kill`";
             SpannedError::at(value.place, format!("{name}: {}", shortened(&reason))).hint(hint)
         })?;
@@ -69,11 +68,11 @@ impl PlanReader<'_> {
     pub(crate) fn kind(&self, fields: Fields<'_>) -> Result<Kind, SpannedError> {
         let node = fields.node("kind").expect("the shape demands it");
         let name = node.text().unwrap_or_default();
-        let (own, label) = (kind_fields(name), name);
+        let own = kind_fields(name);
         for (field, entry) in fields.0.table().into_iter().flatten() {
             if !COMMON.contains(&field.as_str()) && !own.contains(&field.as_str()) {
                 let error =
-                    SpannedError::at(entry.place, format!("`{label}` does not accept `{field}`"));
+                    SpannedError::at(entry.place, format!("`{name}` does not accept `{field}`"));
                 return Err(match own {
                     [] => error,
                     own => error.hint(format!("its own fields are: {}", own.join(", "))),
@@ -81,7 +80,7 @@ impl PlanReader<'_> {
             }
         }
         let missing = |field: &str, example: &str| {
-            SpannedError::at(node.place, format!("`{label}` needs `{field}`")).hint(example)
+            SpannedError::at(node.place, format!("`{name}` needs `{field}`")).hint(example)
         };
         let duration = |field: &str, example: &str| {
             fields.duration(field).ok_or_else(|| missing(field, example))

@@ -72,7 +72,6 @@ fn check_settings(root: Fields<'_>) -> Result<(), SpannedError> {
     let block_limits = [("dfs.blocksize", block_bytes), ("dfs.block.size", block_bytes)];
     let mut result = Ok(());
     each_setting(&mut root.0.clone(), &[], &mut |key, node| {
-        let key = key;
         let mut limits = SETTINGS_MAX.into_iter().chain(block_limits);
         let Some((_, limit)) = limits.find(|(name, _)| *name == key) else { return };
         let text = node.scalar().unwrap_or_default();

@@ -177,7 +177,6 @@ impl PlanReader<'_> {
             ("over", "the tracepoint must be the only trigger"),
         ] {
             if let Some(node) = fields.node(other) {
-                let other = other;
                 return Err(SpannedError::at(
                     node.place,
                     format!("cannot combine `{other}` with `effects`: {reason}"),
@@ -215,7 +214,6 @@ impl PlanReader<'_> {
         let sources = ["tracepoint", "event", "claimed", "lost", "over"];
         let mut written = sources.into_iter().filter_map(|name| Some((name, fields.text(name)?)));
         let (Some((source, text)), None) = (written.next(), written.next()) else {
-            let sources = sources.map(|source| source);
             let message = format!("a trigger needs exactly one of {}", sources.join(", "));
             return Err(SpannedError::at(fields.0.place, message));
         };

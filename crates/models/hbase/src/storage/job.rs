@@ -111,7 +111,7 @@ fn fence(server: ServerName, directory: u64, each: Each) -> Vec<Step> {
     let from = paths::wals(server);
     let directory = mutation!("hbase/no-wal-rename", directory, from);
     let rename = (from != directory)
-        .then(|| Step::Ensure(ClientRequest::RenameDirectory { from, to: directory }));
+        .then_some(Step::Ensure(ClientRequest::RenameDirectory { from, to: directory }));
     [Step::Barrier].into_iter().chain(rename).chain([list(directory, each)]).collect()
 }
 
