@@ -19,7 +19,7 @@ use crate::stored::snapshot::Snapshot;
 /// The size limit for a file of prices or hazards.
 pub(crate) const ASSUMPTIONS_BYTES_MAX: usize = 65_536;
 
-/// Reads like [`Disk`], but built-in designs have the meaning that a finding may have been made with.
+/// Reads like [`Disk`], but gives built-in designs the meaning that a stored finding may need.
 struct ForFinding;
 
 impl FileReader for ForFinding {

@@ -62,6 +62,7 @@ mod injected_bugs;
 mod input_limits;
 mod inventory;
 mod judged_manual;
+mod judged_upgrade;
 mod kafka;
 mod kafka_mirror;
 mod kafka_promises;

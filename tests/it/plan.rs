@@ -336,7 +336,7 @@ fn mistakes_have_a_line_and_a_next_step() {
         (valid.replace("1,000 km", "1,5 km"), "e.toml:5:", "such as \"600 km\""),
         (valid.replace("18 TB", "2,5 PB"), "e.toml:9:", "not a comma: write 2.5"),
         (valid.replace("4 h", "4小时"), "e.toml:11:", "\"小时\" is not such a unit"),
-        (valid.replace("data = ", "data =\u{a0}"), "e.toml:9:7:", "a no-break space"),
+        (valid.replace("data = ", "data =\u{a0}"), "e.toml:9:7:", "U+00A0, which is not ASCII"),
         (format!("witness_distance = '1.200 km'\n{valid}"), "e.toml:1:", "could mean 1200 km"),
         (valid.replace("\"kafka\"", "\"kafak\""), "e.toml:8:", "did you mean \"kafka\""),
         (valid.replace("\"1 min\"", "\"none\""), "e.toml:12:", "\"any\" to set no limit"),
@@ -394,7 +394,7 @@ fn mistake_in_a_named_file_is_reported_there() {
     folder.file("design.toml", "topology.roles.namenod = 1");
     for (setting, start, cause) in [
         ("prices = 'missing.toml'", "error: missing.toml:1:1:", "`currency`; add it"),
-        ("prices = 'space.toml'", "error: space.toml:1:4:", "no-break space"),
+        ("prices = 'space.toml'", "error: space.toml:1:4:", "U+00A0, which is not ASCII"),
         ("config = 'design.toml'", "error: design.toml:1:", "namenod"),
     ] {
         folder.file("e.toml", &format!("{setting}\n{}", events(["4 h", "1 min"])));

@@ -117,7 +117,6 @@ dfs.ha.fencing.methods = """
 shell(ipmitool -P 918273)
 shell(/bin/true)"""
 ssl.server.keystore.password = 918273.5 # or 918273
-ipc.server.max.connections = "5 password=918273"
 
 [config.hive]
 "javax.jdo.option.ConnectionURL" = 'jdbc:mysql://db/hive?password=918273'
@@ -142,5 +141,24 @@ ipc.server.max.connections = "5 password=918273"
         folder.file("other.toml", other);
         let (status, text) = folder.run("show other.toml");
         assert!(status == 2 && !text.contains("918273"), "{text}");
+    }
+}
+
+#[test]
+fn error_does_not_quote_a_secret_in_an_invalid_value() {
+    let folder = Folder::new();
+    for setting in [
+        "config.hdfs.ipc.server.max.connections = '5 password=918273'",
+        "config.zookeeper.tickTime = '2000 secret 918273'",
+        "fault = [{ kind = 'misconfigure', target = 'zk1', at = '1s', for = '1s', \
+         key = 'tickTime', value = '2000 password=918273' }]",
+    ] {
+        folder
+            .file("a.toml", &format!("include = 'builtin/cases/nn-process-kill.toml'\n{setting}"));
+        for command in ["run a.toml", "show a.toml --resolved"] {
+            let (status, text) = folder.run(command);
+            assert!(status == 2 && text.contains("a.toml:2:"), "{text}");
+            assert!(!text.contains("918273"), "{text}");
+        }
     }
 }

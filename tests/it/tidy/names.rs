@@ -137,14 +137,14 @@ fn list_describes_all_registered_names() {
         ("commands", registry.commands().map(|command| (command.name, command.meaning)).collect()),
         ("sizes", registry.sizes().map(|size| (size.name, size.meaning)).collect()),
         (
-            "marks",
+            "tracepoints",
             registry
                 .tracepoints()
                 .map(|tracepoint| (tracepoint.name, tracepoint.meaning))
                 .collect(),
         ),
-        ("notes", registry.events().map(|event| (event.name, event.phrase)).collect()),
-        ("plants", registry.bugs().map(|bug| (bug.name, bug.meaning)).collect()),
+        ("events", registry.events().map(|event| (event.name, event.phrase)).collect()),
+        ("bugs", registry.bugs().map(|bug| (bug.name, bug.meaning)).collect()),
         ("keys", keys.map(|key| (key.name(), key.meaning())).collect()),
         (
             "properties",

@@ -3,8 +3,8 @@
 //! Every assumption is reported as a note. Precedence follows Hadoop's `Configuration` and
 //! ZooKeeper's `QuorumPeerConfig`.
 //!
-//! A system adds its files by defining an [`Importer`], which is passed to [`import_with`]. Those of
-//! the built-in systems are in `hadr-systems`.
+//! A system adds its files by defining an [`Importer`], which is passed to [`import_with`]. Those
+//! of the built-in systems are in `hadr-systems`.
 //!
 //! | Module | Job |
 //! |---|---|

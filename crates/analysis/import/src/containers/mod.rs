@@ -40,8 +40,8 @@ use crate::inventory::coverage::UnassessedService;
 use crate::inventory::{Basis, Facts, Fate, Inventory, Location, unassessed};
 
 /// The remedy for a value that comes from outside the files.
-pub const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable in .env or pass the \
-     output of `docker compose config`";
+pub const RESOLVE: &str = "write the value in the file; for Compose, you can also set the variable \
+    in .env or pass the output of `docker compose config`";
 
 /// A file that [`kind_of`] recognised.
 #[derive(Clone)]

@@ -224,6 +224,8 @@ impl Span<'_> {
                 return outside_root(place);
             }
             Error::DtdDetected => {
+                // The library gives this error no position.
+                let place = self.place(self.text.find("<!DOCTYPE").unwrap_or_default());
                 return SpannedError::at(place, "the document declares entities")
                     .hint("entity expansion is disabled for safety; use literal values");
             }

@@ -433,7 +433,8 @@ impl Converter<'_> {
     }
 
     /// Validates a value, and translates it if the model spells it differently. Returns `None` for
-    /// an invalid boolean, which Hadoop treats as unset, and for a value that only upstream accepts.
+    /// an invalid boolean, which Hadoop treats as unset, and for a value that only upstream
+    /// accepts.
     fn validate(
         &mut self,
         (section, key): (&ImportedSection, &dyn Key),

@@ -8,8 +8,8 @@ use hadr_faults::{Backup, Device, Direction, Group, Kind, Part, Reach, Shape};
 
 use super::fields::Fields;
 use super::plan::PlanReader;
-use super::settings::find;
-use crate::syntax::diagnostic::{SpannedError, shortened};
+use super::settings::{find, invalid_value};
+use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
 /// Fields accepted by every kind of fault.
@@ -60,7 +60,8 @@ impl PlanReader<'_> {
         };
         found.key.check(&text).map_err(|reason| {
             let hint = "to simulate a daemon that cannot start with an invalid value, use `kill`";
-            SpannedError::at(value.place, format!("{name}: {}", shortened(&reason))).hint(hint)
+            let (error, _) = invalid_value(found.key, &text, &reason, value.place);
+            error.hint(hint)
         })?;
         Ok(Kind::Typo { key: found.name, value: text })
     }

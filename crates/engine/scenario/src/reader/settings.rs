@@ -11,6 +11,7 @@ use hadr_migrate::aliases::standard_name;
 use super::metastore_store;
 use super::upstream_values::upstream_equivalent;
 use crate::model::{ConfigLayer, ProcessSpec, Settings};
+use crate::redact::mentions_secret;
 use crate::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
 use crate::syntax::tree::{Entry, Node};
 use crate::vocabulary::Vocabulary;
@@ -152,7 +153,7 @@ impl Reader<'_> {
             let is_repeated = layer.keys.contains_key(&found.name)
                 || *name != found.name && table.get(&found.name).is_some();
             let value = match self.check(found.key, &text) {
-                Ok(()) => Ok(text),
+                Ok(()) => Ok(text.clone()),
                 Err(reason) => upstream_equivalent(family, found.key, &text).ok_or(reason),
             };
             let rejected = match value {
@@ -167,7 +168,7 @@ impl Reader<'_> {
                     places.push((found.name, entry.place));
                     continue;
                 }
-                Err(reason) => invalid_value(found.key, &reason, entry.node.place),
+                Err(reason) => invalid_value(found.key, &text, &reason, entry.node.place),
             };
             self.ignore(name, entry, Some(rejected));
         }
@@ -224,10 +225,18 @@ fn misspelling(
 }
 
 /// The error for an invalid value, and a reason that does not quote the value.
-fn invalid_value(key: &dyn Key, reason: &str, place: SourcePos) -> (SpannedError, String) {
-    let message = format!("{}: {}", key.name(), shortened(reason));
+pub(super) fn invalid_value(
+    key: &dyn Key,
+    value: &str,
+    reason: &str,
+    place: SourcePos,
+) -> (SpannedError, String) {
     let expected = reason.split(", found").next().filter(|text| !text.contains('"'));
     let expected = expected.map_or_else(|| format!("expected {}", key.expected()), str::to_string);
+    // Another setting, possibly a password, may have run into this one.
+    let is_mixed = value.contains(['=', ':', '\n']) || mentions_secret(value);
+    let message =
+        format!("{}: {}", key.name(), shortened(if is_mixed { &expected } else { reason }));
     (SpannedError::at(place, message).hint(key.meaning()), expected)
 }
 

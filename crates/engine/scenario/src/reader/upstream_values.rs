@@ -9,7 +9,7 @@ pub const NEVER: u64 = u32::MAX as u64;
 
 /// Keys that upstream allows to be negative, as (key, equivalent value, effect). See
 /// `EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider`,
-/// `ipc.Server.ConnectionManager.isFull` and `DatadirCleanupManager`.
+/// `ipc.Server.ConnectionManager.isFull`, `DatadirCleanupManager` and HBase's `ChoreService`.
 const NEGATIVE: &[(&str, u64, &str)] = &[
     ("dfs.client.failover.observer.auto-msync-period", NEVER, "clients call msync once"),
     (
@@ -24,6 +24,8 @@ const NEGATIVE: &[(&str, u64, &str)] = &[
     ("dfs.federation.router.observer.state.id.refresh.period", NEVER, "routers never refresh it"),
     ("dfs.federation.router.store.membership.expiration", 0, "registrations never expire"),
     ("dfs.federation.router.health.monitor.timeout", 0, "polls have no timeout"),
+    ("hbase.balancer.period", 0, "the balancer never runs"),
+    ("hbase.master.cleaner.interval", 0, "old WAL files are never removed"),
     ("maxCnxns", 0, "connections are unlimited"),
     ("autopurge.purgeInterval", 0, "nothing is purged"),
     ("autopurge.snapRetainCount", 3, "the minimum applies"),
@@ -59,12 +61,28 @@ pub fn normalize_hive_duration(key: &str, text: &str) -> String {
     format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))
 }
 
+/// Reads the other spellings of a whole number that a family's parser has.
+fn integer(family: &str, text: &str) -> Option<u64> {
+    let text = text.to_ascii_lowercase();
+    match family {
+        // `Configuration.getInt` and `getLong`
+        "hadoop" | "hbase" => u64::from_str_radix(text.strip_prefix("0x")?, 16).ok(),
+        "mysql" => {
+            let (digits, bits) = [("k", 10), ("m", 20), ("g", 30)]
+                .into_iter()
+                .find_map(|(suffix, bits)| Some((text.strip_suffix(suffix)?, bits)))?;
+            digits.parse::<u64>().ok()?.checked_mul(1 << bits)
+        }
+        _ => None,
+    }
+}
+
 /// A valid value with the same effect as `text`, which `key` rejects.
 pub fn upstream_equivalent(family: &str, key: &dyn Key, text: &str) -> Option<String> {
     let is_endless = text.trim().parse().is_ok_and(|number: u64| NEVER < number);
     let value = match negative_equivalent(key, text) {
         Some((value, _)) => value.to_string(),
-        None if !key.is_span() => return None,
+        None if !key.is_span() => integer(family, text.trim())?.to_string(),
         None if is_endless => NEVER.to_string(),
         None if family == "hive" => normalize_hive_duration(key.name(), text),
         None => text.to_lowercase(), // `getTimeDurationHelper`

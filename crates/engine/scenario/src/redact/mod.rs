@@ -46,7 +46,7 @@ pub fn redact_fault(kind: &Kind) -> Kind {
     Kind::Typo { key: key.clone(), value: redact_setting(key, value) }
 }
 
-fn mentions_secret(text: &str) -> bool {
+pub(crate) fn mentions_secret(text: &str) -> bool {
     const WORDS: [&str; 8] =
         ["pass", "pwd", "secret", "token", "credential", "auth", "key", ".sas"];
     let text = text.to_ascii_lowercase();

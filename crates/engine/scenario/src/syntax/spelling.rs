@@ -40,7 +40,7 @@ fn respell_table(table: Table, path: &[&str], spelling: Spelling) -> Result<Tabl
     Ok(converted)
 }
 
-/// Reads a file of prices or hazards, whose aliases are those of `topic`. Positions are in source 0.
+/// Reads a file of prices or hazards, with the aliases of `topic`. Positions are in source 0.
 pub(crate) fn read_assumptions<T: DeserializeOwned>(
     topic: &str,
     text: &str,

@@ -194,8 +194,15 @@ pub fn read_toml(source: usize, text: &str) -> Result<Node, SpannedError> {
         Err(error) => {
             let offset = error.span().map_or(0, |span| span.start);
             let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
-            let place = SourcePos { source, offset };
-            Err(SpannedError::at(place, message))
+            let error = SpannedError::at(SourcePos { source, offset }, message);
+            // The excerpt cannot show that a space or a quotation mark is not the ASCII one.
+            let found = text.get(offset..).and_then(|rest| rest.chars().next());
+            Err(match found.filter(|found| !found.is_ascii()).map(u32::from) {
+                Some(code) => {
+                    error.hint(format!("found U+{code:04X}, which is not ASCII; retype it"))
+                }
+                None => error,
+            })
         }
     }
 }

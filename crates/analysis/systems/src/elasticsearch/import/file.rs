@@ -135,7 +135,7 @@ fn convert(line: &Line, key: &dyn Key) -> Result<String, SpannedError> {
                 .map(|bytes| bytes.to_string())
                 .ok_or_else(|| invalid(line, "a whole number with a unit, such as 40mb"))
         }
-        _ if key.check(&value).is_err() => Err(invalid(line, "a positive whole number")),
+        _ if key.check(&value).is_err() => Err(invalid(line, key.expected())),
         _ => Ok(value),
     }
 }
