@@ -38,8 +38,8 @@ const FAMILIES: [(Family, &str, &[&str]); 10] = [
         Family::Network,
         "network",
         &[
-            "silence",
-            "cut",
+            "isolate",
+            "network-partition",
             "flap",
             "swizzle",
             "partition",
@@ -55,9 +55,9 @@ const FAMILIES: [(Family, &str, &[&str]); 10] = [
     (Family::Load, "load", &["cpu-slow", "surge"]),
     (Family::SlowDisk, "slow-disk", &["disk-slow", "disk-stall"]),
     (Family::FullDisk, "full-disk", &["disk-full"]),
-    (Family::LostFiles, "lost-files", &["disk-wipe", "disk-corrupt", "disk-lie", "restore"]),
+    (Family::LostFiles, "lost-files", &["disk-wipe", "disk-corrupt", "disk-fake-sync", "restore"]),
     (Family::Clock, "clock", &["clock-jump", "clock-drift"]),
-    (Family::Operator, "operator", &["admin", "supervise", "typo"]),
+    (Family::Operator, "operator", &["admin", "supervise", "misconfigure"]),
 ];
 
 impl Family {
@@ -106,7 +106,7 @@ impl Declaration {
 /// `None` for a system that a user of the library registered.
 fn coverage(plan: &Plan<'_>, fault: &Fault, process: &ProcessSpec) -> Option<Coverage> {
     let role = process.built_by.as_str();
-    let family = Family::of(fault.kind.id())?;
+    let family = Family::of(fault.kind.name())?;
     let system = plan.registry.system_of(role)?.name;
     let declared = &INTEGRATIONS.iter().find(|one| one.system.name == system)?.coverage;
 
@@ -186,8 +186,5 @@ pub fn rows(registry: &Registry) -> Vec<[String; 5]> {
 
 /// The name of each family and its kinds of fault.
 pub fn families() -> impl Iterator<Item = [String; 2]> {
-    FAMILIES.into_iter().map(|(_, name, kinds)| {
-        let kinds = Vec::from_iter(kinds.iter().map(|kind| hadr_faults::Kind::name_of(kind)));
-        [name.to_string(), kinds.join(", ")]
-    })
+    FAMILIES.into_iter().map(|(_, name, kinds)| [name.to_string(), kinds.join(", ")])
 }
