@@ -314,7 +314,7 @@ impl Fencing<'_> {
             ),
             self.fix_for(POWER_SWITCH).0,
         );
-        let cut = on_actives("cut")
+        let cut = on_actives("network-partition")
             .with_list("from", &["zookeeper", "standby-namenode"])
             .timed("10s", "4m");
         let description = "the active NameNode is partitioned from ZooKeeper and the standby for 4 \

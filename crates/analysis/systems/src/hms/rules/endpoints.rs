@@ -186,8 +186,8 @@ pub(super) fn directors(design: &Design<'_>) -> Vec<Finding> {
 fn dies_after_a_check(metastore: &str, delay_loop: SimDuration) -> Reproduction {
     let kill = || Fault::on("kill", metastore);
     let faults = [
-        kill().with("at", "10s").with_trigger("until", "note", "lvs/down"),
-        kill().with_trigger("on", "note", "lvs/up").with("until", "never"),
+        kill().with("at", "10s").with_trigger("until", "event", "lvs/down"),
+        kill().with_trigger("on", "event", "lvs/up").with("until", "never"),
     ];
     let description = "a Metastore dies just after a health check";
     let loops = |count| format!("{}ms", delay_loop.times(count).as_millis());

@@ -245,8 +245,8 @@ fn orphaned_locks(design: &Design<'_>) -> Option<Finding> {
     let has_housekeeping = 0 < count_with(THREADS, "true") || 1 < count_with(ELECTION, "lock");
     let threads = design.effective_value(design.of_role("metastore").next()?, THREADS);
     ((manager.is_some() || locks) && !has_housekeeping).then(|| {
-        let isolated = Fault::on("silence", "actor")
-            .with_trigger("on", "mark", "hive/table-locked")
+        let isolated = Fault::on("isolate", "actor")
+            .with_trigger("on", "tracepoint", "hive/table-locked")
             .with("until", "never");
         let description = "a writer's host is isolated while it holds a table lock";
         let repro = Reproduction::new(

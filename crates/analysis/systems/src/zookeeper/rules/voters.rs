@@ -107,7 +107,9 @@ fn oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> Finding {
     if one.host == other.host || one.group.is_some() {
         return finding;
     }
-    let cut = [Fault::on("cut", &one.name).with_list("from", &[&other.name]).timed("10s", "never")];
+    let cut = [Fault::on("network-partition", &one.name)
+        .with_list("from", &[&other.name])
+        .timed("10s", "never")];
     let description = "both oracle files contain 1, and the two servers are partitioned";
     let repro = Reproduction::new(description, znode_writers(), &cut, Symptom::TwoLeaders);
     let repro = design
@@ -238,7 +240,9 @@ fn two_actives(design: &Design<'_>) -> Option<Reproduction> {
         return None;
     }
     let cut = |controller: &ProcessSpec, from: &[&str]| {
-        Fault::on("cut", &controller.name).with_list("from", from).timed("0s", "never")
+        Fault::on("network-partition", &controller.name)
+            .with_list("from", from)
+            .timed("0s", "never")
     };
     let faults = [cut(near, &["zk3"]), cut(far, &["zk1", "zk2"])];
     let description =
