@@ -137,7 +137,7 @@ mod tests {
         fn read(&self, path: &str) -> Result<Vec<u8>, String> {
             Ok(match path {
                 "design.toml" => DESIGN.into(),
-                "bank.toml" => "[config.hdfs]\n\"dfs.a.b\" = \"x\\ny\"\n".into(),
+                "bank.toml" => "[config.hdfs]\n\"dfs.a.b\" = 7\n".into(),
                 _ => self.0.clone().into(),
             })
         }
@@ -172,6 +172,7 @@ mod tests {
         let sets = [
             "workload.0.rate=300/s",
             "config=@bank.toml",
+            r#"about="x\ny""#,
             "config.hdfs.dfs.a=true",
             "roles.zookeeper=5",
             "roles.zookeeper={ count = 1, on = [] }",
