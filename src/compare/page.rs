@@ -9,7 +9,7 @@ use hadr_check::{CheckReport, Origin};
 use hadr_recovery::layout::{Layout, replication_links};
 use hadr_report::compare::results::{CompareResults, PageInputs};
 use hadr_runner::Record;
-use hadr_scenario::{Document, Loaded, Vocabulary, load};
+use hadr_scenario::{Document, FileReader, Loaded, Vocabulary, load};
 
 use super::driver::Driver;
 use super::grid::LoadedDesign;
@@ -72,7 +72,14 @@ fn check_design(design: &LoadedDesign, vocabulary: &Vocabulary) -> Result<CheckR
         )));
     };
     let design = hadr_check::Design { scenario, said, words: vocabulary, origin: Origin::Scenario };
-    Ok(hadr_systems::check(&design))
+    let mut report = hadr_systems::check(&design);
+    for span in report.findings.iter_mut().filter_map(|finding| finding.at.as_mut()) {
+        // A stored copy has one line, so it does not show where the user wrote a setting.
+        if Disk.is_resolved(&span.file) {
+            span.line = 0;
+        }
+    }
+    Ok(report)
 }
 
 /// The seeds to show: the median, longest and data-loss runs of the worst service, and runs with

@@ -164,7 +164,13 @@ fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
         let folder = path.parent().unwrap_or(path);
         make_folder(folder)?;
         let draft = write_draft(Builder::new().suffix(".part"), folder, content.as_ref());
-        drafts.push((path, draft.map_err(|error| Error::write(path, error))?));
+        let draft = draft.map_err(|error| Error::write(path, error))?;
+        // The user may have made the old file private, because it holds fencing commands.
+        if let Ok(old) = path.metadata() {
+            std::fs::set_permissions(&draft, old.permissions())
+                .map_err(|error| Error::write(path, error))?;
+        }
+        drafts.push((path, draft));
     }
     for (path, content) in special {
         write_through(path, content.as_ref()).map_err(|error| Error::write(path, error))?;

@@ -1,5 +1,5 @@
-//! Configuration files that a model brought when it tried the upgrade from 0.4.0 as a user would.
-//! They are in tests/data/judged-upgrade.
+//! Configuration files that two models brought when they tried the upgrade from 0.4.0 as a user
+//! would. They are in tests/data/judged-upgrade.
 
 use super::cli::Folder;
 
@@ -8,10 +8,10 @@ const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/judged-upg
 #[test]
 fn values_are_read_as_upstream_reads_them() {
     for (case, setting) in [
-        ("my-1k", "max_connections = 2048"),
+        ("my-1k", r#""max_connections" = 2048"#),
         ("hbase-cleaner", r#""hbase.master.cleaner.interval" = 0"#),
         ("hdfs-empty", r#""ipc.maximum.data.length" = 134217728"#),
-        ("zoo-uescape", "tickTime = 3000"),
+        ("zoo-uescape", r#""tickTime" = 3000"#),
         ("xml-gbk", r#""dfs.ha.tail-edits.period" = "7s""#),
     ] {
         Folder::new().expect(&format!("import {INPUTS}/{case}"), 0, setting);
@@ -31,4 +31,54 @@ fn refusals_have_a_line_and_a_next_step() {
         assert!(status == 2 && text.contains(place) && text.contains(next_step), "{case}: {text}");
         assert!(!text.contains("hunter2"), "{case}: {text}");
     }
+}
+
+#[test]
+fn a_password_within_another_value_is_not_printed() {
+    let folder = Folder::new();
+    folder.file("my.cnf", "[mysqld]\nrpl_semi_sync_master_wait_point=AFTER_SYNCpassword=S3cret\n");
+    let inputs =
+        [format!("{INPUTS}/props-jaas-broken2"), format!("{INPUTS}/secret-zkq"), "my.cnf".into()];
+    for (input, part) in inputs.iter().zip(["a line of its own", "m1", "a line of its own"]) {
+        for command in ["import", "check"] {
+            let (_, text) = folder.run(&format!("{command} {input} --verbose"));
+            assert!(!text.contains("S3cret"), "{text}");
+            assert!(text.contains(part) || text.contains("[redacted]"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_fix_for_a_capped_hbase_session_is_confirmed() {
+    let (status, text) = Folder::new().run(&format!("check {INPUTS}/prove-min --prove"));
+    assert!(status < 2 && text.contains("a RegionServer pauses for 44 s"), "{text}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_replaced_output_stays_private() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let folder = Folder::new();
+    let import = format!("import {INPUTS}/xml-gbk -o m.toml");
+    folder.expect(&import, 0, "");
+    std::fs::set_permissions(folder.path("m.toml"), PermissionsExt::from_mode(0o600)).unwrap();
+    folder.expect(&import, 0, "");
+    assert_eq!(folder.path("m.toml").metadata().unwrap().permissions().mode() & 0o777, 0o600);
+}
+
+#[test]
+fn a_stored_copy_of_a_design_gets_no_line_numbers() {
+    let folder = Folder::new();
+    let design = "include = 'builtin/architectures/nfs-no-fencing.toml'";
+    folder.file("my.toml", design);
+    folder.expect(
+        "compare my.toml builtin/disasters/process-kill.toml --runs 1 --shard 1/1 --out s",
+        0,
+        "",
+    );
+    std::fs::remove_file(folder.path("my.toml")).unwrap();
+    folder.run("merge s/shard-1-of-1.jsonl --out o");
+    let page = folder.read("o/report.html");
+    assert!(page.contains("\"my.toml: ") && !page.contains("my.toml:1:"));
 }

@@ -85,7 +85,7 @@ fn import_listing_files(
     }
     let origins = &inputs.containers.origins;
     let mut result = run(Systems::of(importers), &needed, inputs, reader, vocabulary)
-        .map_err(|error| origins.relocate_error(error))?;
+        .map_err(|error| importer::secrets::without_secret(origins.relocate_error(error)))?;
     result.1 = origins.sources(&result.1);
     Ok(result)
 }

@@ -51,7 +51,7 @@ pub(crate) struct YamlError {
 
 impl From<&ScanError> for YamlError {
     fn from(error: &ScanError) -> YamlError {
-        let message = format!("not valid YAML: {}", shortened(error.info()));
+        let message = format!("invalid syntax: {}", shortened(error.info()));
         YamlError { at: *error.marker(), message, hint: "check the indentation and the quotes" }
     }
 }

@@ -25,6 +25,7 @@ use crate::formats::options::{parse_bool, split_bool_prefix};
 use crate::hadoop::conversion::{has_mapping_class, is_unused, scenario_value};
 use crate::hadoop::resources::{ResolvedProperty, Resources};
 use crate::hadoop::{NAMENODE, TOPOLOGY_SCRIPT};
+use crate::importer::secrets;
 use crate::inventory::hosts::HostTable;
 
 /// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
@@ -445,6 +446,12 @@ impl Converter<'_> {
             let message = format!("{} contains a control character or a CI command", key.name());
             return Err(SpannedError::at(place, message).hint("retype the setting as plain text"));
         }
+        // A command or a URL may assign a password, and is redacted wherever it is printed.
+        let is_redacted = hadr_scenario::redact::redact_setting(key.name(), value) != value;
+        if !is_redacted && secrets::assigned_secret(value).is_some() {
+            let message = format!("{}: expected {}", shortened(name), key.expected());
+            return Err(SpannedError::at(place, message).hint(secrets::JOINED_LINES));
+        }
         let Err(reason) = key.check(value) else { return Ok(Some(value.to_string())) };
         if key.expected() == bool::EXPECTED {
             let note = format!("{name} is neither true nor false; using the default");
@@ -470,8 +477,7 @@ impl Converter<'_> {
             return Err(SpannedError::at(place, message).hint(hint));
         }
         // Another setting, possibly a password, may have run into this one.
-        let is_mixed =
-            value.contains(['=', ':', '\n']) || crate::importer::secrets::mentions_secret(value);
+        let is_mixed = value.contains(['=', ':', '\n']) || secrets::mentions_secret(value);
         let reason = if is_mixed { format!("expected {}", key.expected()) } else { reason };
         let message = format!("{}: {}", shortened(name), shortened(&reason));
         Err(SpannedError::at(place, message).hint(key.meaning()))

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use hadr_hms::api::driver::{is_modelled, options};
+use hadr_scenario::Diagnostic;
 use hadr_scenario::redact::{redact_setting, redact_unused};
 
 use crate::formats::xml::Property;
@@ -127,15 +128,40 @@ pub(crate) fn unused_value<'a>(key: &str, value: &'a str) -> &'a str {
 /// The value of any key in a form that is safe to print.
 pub fn printable_value(key: &str, value: &str) -> String {
     const METHODS: &str = "dfs.ha.fencing.methods";
+    let is_command_line = value.split(',').any(|item| item.trim().contains(char::is_whitespace));
+    // `redact` finds those of a URL. These are the credentials in `user:password@host`.
+    let has_credentials =
+        !value.contains("://") && value.split_once('@').is_some_and(|(user, _)| user.contains(':'));
     if !is_cluster_setting(key) {
         unused_value(key, value).to_string()
     } else if key.starts_with("dfs.ha.fencing.method") || value.contains("shell(") {
         redact_setting(METHODS, value.trim())
-    } else if value.split(',').any(|item| item.trim().contains(char::is_whitespace)) {
-        REDACTED.to_string() // Probably a command line.
+    } else if is_command_line || has_credentials {
+        REDACTED.to_string()
     } else {
         redact(key, value)
     }
+}
+
+/// Where the secret starts, if `text` assigns one. A line has then run into the one before it, for
+/// example after a stray backslash.
+pub(crate) fn assigned_secret(text: &str) -> Option<usize> {
+    let lower = text.to_ascii_lowercase();
+    let ends = ["password=", "passwd=", "pwd=", "secret="]
+        .map(|name| Some(lower.find(name)? + name.len()));
+    ends.into_iter().flatten().min()
+}
+
+pub(crate) const JOINED_LINES: &str =
+    "a password seems to be part of this value; put it on a line of its own";
+
+/// Cuts an error at a secret. Readers quote the values of harmless keys, which may contain one.
+pub(crate) fn without_secret(mut error: Diagnostic) -> Diagnostic {
+    if let Some(start) = assigned_secret(&error.claim) {
+        error.claim.replace_range(start.., REDACTED);
+        error.hint = Some(JOINED_LINES.to_string());
+    }
+    error
 }
 
 /// The names in `${name}` that may stand for a secret.

@@ -20,12 +20,22 @@ use crate::vocabulary::Vocabulary;
 pub struct SourceSpan {
     /// The path as given.
     pub file: String,
-    /// Starts at 1.
+    /// Starts at 1. It is 0 if the line is not known.
     pub line: usize,
     /// In characters, starting at 1.
     pub column: usize,
     /// In characters.
     pub width: usize,
+}
+
+impl SourceSpan {
+    /// `file:line`, or only the file if the line is not known.
+    pub fn location(&self) -> String {
+        match self.line {
+            0 => self.file.clone(),
+            line => format!("{}:{line}", self.file),
+        }
+    }
 }
 
 /// A setting or role placement as written, with its source location.

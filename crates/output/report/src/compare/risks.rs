@@ -26,7 +26,7 @@ pub(crate) fn critical_risks(designs: &[(Layout, CheckReport)], paint: Paint) ->
         let title = paint.with(Ink::Bad, finding.rule.title);
         page.push_str(&format!("  {title}: {affected}\n"));
         if let (Some(wrote), Some(at)) = (&finding.wrote, &finding.at) {
-            page.push_str(&format!("    {}:{}: {wrote}\n", at.file, at.line));
+            page.push_str(&format!("    {}: {wrote}\n", at.location()));
         }
     }
     page.push_str("  Run `hadr check` on a design for the consequences and suggested fixes.\n");

@@ -79,13 +79,15 @@ fn capped(cluster: &Cluster<'_>) -> Option<Finding> {
     );
     // A session ends up to one ping interval early, or one tick late.
     let pause_ms = granted + 2 * cluster.number(cluster.zookeepers[0], "tickTime");
-    if requested < pause_ms + 15_000 {
+    // The client pings after a third of its timeout, so only two thirds are left for the pause.
+    let tolerant_ms = pause_ms * 3 / 2 + 1_000;
+    if requested < tolerant_ms {
         return Some(finding);
     }
     let faults = [fault("pause", &server.name, "10s", &format!("{pause_ms}ms"))];
     let description = format!("a RegionServer pauses for {} s", pause_ms / 1_000);
     let repro = cluster.reproduce(&description, READ, &faults, Symptom::Exit);
-    let fix = Override::config("zookeeper", "maxSessionTimeout", integer(pause_ms + 15_000));
+    let fix = Override::config("zookeeper", "maxSessionTimeout", integer(tolerant_ms));
     Some(finding.with_reproduction(repro.with_fix(vec![fix])))
 }
 

@@ -180,7 +180,7 @@ fn findings_json(checked: &CheckReport) -> Vec<Value> {
             "then": finding.consequence,
             "instead": finding.instead,
             "written": finding.wrote.as_ref().zip(finding.at.as_ref())
-                .map(|(wrote, at)| format!("{}:{}: {wrote}", at.file, at.line)),
+                .map(|(wrote, at)| format!("{}: {wrote}", at.location())),
         })
     });
     findings.collect()
