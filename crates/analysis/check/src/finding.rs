@@ -1,6 +1,6 @@
 //! Check rules and their findings, which correspond to SARIF rules and results.
 
-use hadr_scenario::redact::redact_setting;
+use hadr_scenario::redact::{REDACTED, has_credentials, redact_setting};
 use hadr_scenario::{RawSetting, SourceSpan};
 
 use crate::reproduction::{Proof, Reproduction};
@@ -91,6 +91,8 @@ pub fn printable(key: &str, value: &str) -> String {
         .all(|word| ["", "sshfence", "shell"].contains(&word) || NO_OP_COMMANDS.contains(&word))
     {
         true => value.to_string(),
+        // An ACL such as `sasl:nn@REALM:rwcda` only looks like such an address.
+        false if has_credentials(value) && !key.ends_with(".acl") => REDACTED.to_string(),
         false => redact_setting(key, value),
     }
 }

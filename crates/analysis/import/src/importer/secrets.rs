@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use hadr_hms::api::driver::{is_modelled, options};
 use hadr_scenario::Diagnostic;
-use hadr_scenario::redact::{redact_setting, redact_unused};
+use hadr_scenario::redact::{has_credentials, redact_setting, redact_unused};
 
 use crate::formats::xml::Property;
 
@@ -129,14 +129,11 @@ pub(crate) fn unused_value<'a>(key: &str, value: &'a str) -> &'a str {
 pub fn printable_value(key: &str, value: &str) -> String {
     const METHODS: &str = "dfs.ha.fencing.methods";
     let is_command_line = value.split(',').any(|item| item.trim().contains(char::is_whitespace));
-    // `redact` finds those of a URL. These are the credentials in `user:password@host`.
-    let has_credentials =
-        !value.contains("://") && value.split_once('@').is_some_and(|(user, _)| user.contains(':'));
     if !is_cluster_setting(key) {
         unused_value(key, value).to_string()
     } else if key.starts_with("dfs.ha.fencing.method") || value.contains("shell(") {
         redact_setting(METHODS, value.trim())
-    } else if is_command_line || has_credentials {
+    } else if is_command_line || has_credentials(value) {
         REDACTED.to_string()
     } else {
         redact(key, value)

@@ -46,6 +46,11 @@ pub fn redact_fault(kind: &Kind) -> Kind {
     Kind::Typo { key: key.clone(), value: redact_setting(key, value) }
 }
 
+/// Whether an address that is no URL has the form `user:password@host`.
+pub fn has_credentials(value: &str) -> bool {
+    !value.contains("://") && value.split_once('@').is_some_and(|(user, _)| user.contains(':'))
+}
+
 pub(crate) fn mentions_secret(text: &str) -> bool {
     const WORDS: [&str; 8] =
         ["pass", "pwd", "secret", "token", "credential", "auth", "key", ".sas"];
