@@ -178,7 +178,11 @@ fn answer(
 ) -> Answer {
     let mut document = json::document(assessment, title);
     Versions::current(registry).write_to(&mut document);
-    let heading = Phrase::new(title, if is_example { "内置示例" } else { title });
+    let heading = match title {
+        _ if is_example => Phrase::new(title, "内置示例"),
+        "." => Phrase::new("the files in the working directory", "工作目录中的文件"),
+        _ => Phrase::verbatim(title),
+    };
     let page = page::page(assessment, &heading, args.lang);
     let contents = [page, pretty(&document), dot::dot(assessment)];
     let changes =

@@ -137,8 +137,13 @@ fn single_points_of_failure_agree_with_the_simulation() {
     let mut problems = Vec::new();
     for entry in Path::new(FIXTURES).read_dir().unwrap() {
         let name = entry.unwrap().file_name().to_string_lossy().into_owned();
-        let (_, _, result) = assess(&name, "--rto 9d");
+        let (_, screen, result) = assess(&name, "--rto 9d");
         let points = column(&result["single_points_of_failure"], "name");
+        // An assumed host has no name to list, so the headline speaks of all servers of its role.
+        let named = column(&result["impacts"], "name");
+        let speaks_of_assumed = screen.contains("but each is a single point of failure");
+        let is_listed =
+            |host: &Value| points.contains(host) || !named.contains(host) && speaks_of_assumed;
         let failures = result["failures"].as_array().unwrap().iter();
         let losses = failures.filter(|one| one["fault"].to_string().contains("power-loss"));
         let measured = Vec::from_iter(losses.filter(|one| one["before"]["not_measured"].is_null()));
@@ -146,7 +151,7 @@ fn single_points_of_failure_agree_with_the_simulation() {
             measured.iter().filter(|one| one["before"]["headline"]["needs_operator"] == true);
         let mut lost =
             outages.clone().flat_map(|one| one["before"]["lost_hosts"].as_array().unwrap());
-        let is_unlisted = lost.any(|host| !points.contains(host));
+        let is_unlisted = !lost.all(is_listed);
         let is_unconfirmed = !points.is_empty() && !measured.is_empty() && outages.count() == 0;
         problems.extend((is_unlisted || is_unconfirmed).then_some(name));
     }

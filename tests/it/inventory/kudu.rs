@@ -3,7 +3,9 @@
 use hadr_import::Bearing;
 
 use super::accounting::{run, unassessed};
+use super::assessments::assess_files;
 use super::*;
+use crate::assess::column;
 
 const MASTER: &str = "--fs_wal_dir=/srv/kudu\n--master_addresses=k1:7051,k2,k3\n";
 const TSERVER: &str = "--fs_wal_dir=/srv/kudu\n--tserver_master_addrs=k1,k2,k3\n";
@@ -36,6 +38,37 @@ fn three_masters_survive_a_host() {
     let files = with(&files, &[("hadr-inventory.toml", "kudu-tserver = ['t1', 't2', 't3']")]);
     let (status, screen) = run(&files, "assess --runs 1 --out out");
     assert!(status == 0 && screen.contains("Kudu master"), "{screen}");
+}
+
+#[test]
+fn one_replica_makes_each_tablet_server_a_single_point() {
+    let files = cluster(&format!("{MASTER}--default_num_replicas=1\n"), TSERVER);
+    let (_, screen, _) = assess_files(&files, "");
+    assert!(screen.starts_with("After a tablet server host loss, Kudu stays down"), "{screen}");
+    assert!(screen.contains("all tablet servers, but each is a single point"), "{screen}");
+
+    let files = with(&files, &[("hadr-inventory.toml", "kudu-tserver = ['t1', 't2', 't3']")]);
+    let (_, screen, result) = assess_files(&files, "--rto 14399s");
+    assert_eq!(column(&result["single_points_of_failure"], "name"), ["t1", "t2", "t3"]);
+    assert!(!screen.contains("No file lists"), "{screen}");
+    // The repair and the target both round to 4 h.
+    assert!(screen.contains("operator, 4 h unknown missed by 1 s"), "{screen}");
+}
+
+#[test]
+#[ignore = "run by .ci/long plans"]
+fn each_impalad_is_a_single_point_without_a_load_balancer() {
+    let flags = text(&fixture("kudu-flags"), "impala");
+    let inventory = ("hadr-inventory.toml", "impalad = ['i1', 'i2']");
+    let files = Files::of(&[("impala", &flags), inventory]);
+    let (_, screen, result) = assess_files(&files, "");
+    assert_eq!(column(&result["single_points_of_failure"], "name"), ["i1", "i2", "cat1"]);
+    assert!(screen.contains("assume that Impala has no load balancer"), "{screen}");
+
+    let haproxy = "listen impala\n bind :21050\n server a i1:21050\n server b i2:21050\n";
+    let (_, screen, result) = assess_files(&with(&files, &[("haproxy.cfg", haproxy)]), "");
+    assert_eq!(column(&result["single_points_of_failure"], "name"), ["cat1"]);
+    assert!(!screen.contains("no load balancer"), "{screen}");
 }
 
 #[test]

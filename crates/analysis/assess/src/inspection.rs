@@ -10,6 +10,8 @@ use hadr_scenario::{
 use hadr_systems::kafka::DEFAULT_SINGLE_REPLICA;
 use hadr_systems::{IMPORTERS, check};
 
+use crate::cluster::count;
+
 /// The name of an imported scenario, which exists only in memory.
 pub const IMPORTED: &str = "imported.toml";
 
@@ -18,6 +20,14 @@ pub struct Inspection {
     pub source: Source,
     pub scenario: Scenario,
     pub report: CheckReport,
+}
+
+/// Servers that no file lists, and whose number does not make their service redundant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unlisted {
+    DataNodes,
+    TabletServers,
+    Impalads,
 }
 
 /// What is needed to load the scenario again with other overrides.
@@ -208,9 +218,30 @@ impl Inspection {
             && !OF_REPLICAS.into_iter().any(has)
     }
 
-    /// Whether each DataNode is a single point of failure that the dependency graph cannot name.
+    /// Whether Impala's clients are simulated without a load balancer because no file shows one.
+    pub fn assumes_direct_impala_clients(&self) -> bool {
+        let servers = |role| count(&self.scenario, role);
+        self.source.import.is_some() && 1 < servers("impalad") && servers("impala-proxy") == 0
+    }
+
+    /// The servers that the dependency graph cannot name, although each is a single point of
+    /// failure.
+    pub fn unlisted_single_points(&self) -> Vec<Unlisted> {
+        let coverage = self.source.coverage();
+        let is_assumed = |role| coverage.assumed.iter().any(|servers| servers.role == role);
+        let kinds = [
+            (Unlisted::DataNodes, self.finds("disks/one-replica") && coverage.lacks_datanodes()),
+            (
+                Unlisted::TabletServers,
+                self.finds("kudu/few-replicas") && is_assumed("kudu-tserver"),
+            ),
+            (Unlisted::Impalads, self.assumes_direct_impala_clients() && is_assumed("impalad")),
+        ];
+        kinds.into_iter().filter_map(|(kind, applies)| applies.then_some(kind)).collect()
+    }
+
     pub fn has_unlisted_single_points(&self) -> bool {
-        self.finds("disks/one-replica") && self.source.coverage().lacks_datanodes()
+        !self.unlisted_single_points().is_empty()
     }
 
     /// Returns critical findings that apply to the original files but not to the imported scenario,

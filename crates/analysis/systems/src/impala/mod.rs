@@ -126,8 +126,12 @@ const TUNINGS: &[Tuning] = &[Tuning {
 }];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
-    let Some(daemons) = builder.any("impalad") else { return };
-    let needs = [Some(daemons), builder.any("impala-proxy"), builder.hdfs];
+    let (daemons, proxy) =
+        (Vec::from_iter(builder.design.of_role("impalad")), builder.any("impala-proxy"));
+    // Without a load balancer, each daemon has clients that know no other.
+    let needed = if proxy.is_some() { 1 } else { daemons.len() };
+    let Some(daemons) = builder.quorum(needed, &daemons) else { return };
+    let needs = [Some(daemons), proxy, builder.hdfs];
     let queries = builder.service("Impala queries", &needs);
     let needs =
         [Some(queries), builder.any("catalogd"), builder.any("statestored"), builder.metastore];

@@ -6,12 +6,14 @@ mod procedures;
 mod rules;
 mod simplifications;
 
+use hadr_check::Design;
 use hadr_core::engine::config::Unit;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::layout::links::{Links, Mode, group};
 use hadr_recovery::stores::{Finder, Group, Link, Store};
+use hadr_scenario::model::ProcessSpec;
 use hadr_status::{Access, View};
 use hadr_text::StaticPhrase;
 use petgraph::graph::NodeIndex;
@@ -160,10 +162,24 @@ fn add_clusters(builder: &mut Builder<'_>) -> Option<NodeIndex> {
     for (group, masters) in &groups {
         let servers = builder.design.of_role("kudu-tserver");
         let servers = Vec::from_iter(servers.filter(|one| one.group.as_deref() == *group));
-        let needs = [masters, &servers].map(|members| builder.quorum(majority(members), members));
+        let needed = needed_servers(builder.design, masters[0], &servers);
+        let needs = [builder.quorum(majority(masters), masters), builder.quorum(needed, &servers)];
         first.get_or_insert(builder.service(&qualified("Kudu", *group, groups.len()), &needs));
     }
     first
+}
+
+/// The number of tablet servers that leaves each tablet a majority of its replicas.
+fn needed_servers(design: &Design<'_>, master: &ProcessSpec, servers: &[&ProcessSpec]) -> usize {
+    let value = |key| design.effective_value(master, key).text;
+    let replicas: usize = value(REPLICAS).parse().unwrap_or(1);
+    let spare_replicas = replicas.saturating_sub(1) / 2;
+    // With locations, the master keeps a majority of the replicas out of any one rack.
+    let is_spread = 0 < spare_replicas && !value("location_mapping_cmd").is_empty();
+    match is_spread {
+        true => majority(servers),
+        false => servers.len().saturating_sub(spare_replicas).max(majority(servers)),
+    }
 }
 
 pub(crate) fn needs(view: &dyn View, user: &Placed) -> Check {

@@ -21,8 +21,11 @@ use crate::evidence::Evidence;
 
 pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> Phrase {
     let mut rows = rows(assessment);
-    // The failure of assumed servers leads only if the files show no others.
-    if rows.iter().any(|row| !row.is_assumed) {
+    // The failure of assumed servers leads only if the files show no others, or if the headline
+    // would otherwise say that everything recovers.
+    let stays_down =
+        |is_assumed| rows.iter().any(|it| it.is_assumed == is_assumed && it.now.needs_operator());
+    if rows.iter().any(|row| !row.is_assumed) && (stays_down(false) || !stays_down(true)) {
         rows.retain(|row| !row.is_assumed);
     }
     let sentences = [
@@ -35,8 +38,8 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> Phrase {
         obstacle_after_changes(assessment),
         Some(findings(assessment)),
         wording::unlisted_single_points(assessment).map(sentence),
-        wording::assumed_copies(assessment).map(|copies| {
-            phrase!("These results assume that {copies}.", "以上结果假定{copies}。", copies)
+        wording::assumed_redundancy(assessment).map(|guesses| {
+            phrase!("These results assume that {guesses}.", "以上结果假定{guesses}。", guesses)
         }),
     ];
     Phrase::join(sentences.into_iter().flatten().chain(gaps(assessment)), " ", "")
@@ -155,7 +158,8 @@ fn gain(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<Phrase> 
     let before = rows.iter().filter_map(|row| known_rto(row.now)).max()?;
     // Another failure of the same host may be the slowest once the changes are made.
     let after = assessment.advice.after.iter().zip(&assessment.failures);
-    let after = after.filter(|(_, failure)| rows[0].is_assumed || !failure.is_assumed);
+    let has_assumed = rows.iter().any(|row| row.is_assumed);
+    let after = after.filter(|(_, failure)| has_assumed || !failure.is_assumed);
     let after = after.filter_map(|(outcome, _)| known_rto(outcome)).max()?;
     let count = assessment.advice.changes.len();
     let (subject, ending) = match count {

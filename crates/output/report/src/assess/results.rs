@@ -58,7 +58,7 @@ fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Va
         "lossy": outcome.loses_data(),
         "harmful": outcome.split_brain_grade.is_harmful(),
         "verdict": verdict.as_ref().map(both),
-        "class": verdict.map(|verdict| verdict.english),
+        "class": verdict.map(|_| names::verdict(outcome.meets(targets)).english),
         "provisional": outcome.verdict(targets).is_provisional(),
         "typical": typical(outcome).as_ref().map(both),
         "partial": outcome.partial_outage,

@@ -443,7 +443,8 @@ impl Screen<'_> {
             self.wrap(Some(Ink::Bad), "", &format!("Files differ: {sentence}."));
         }
         let assumed = coverage::assumed(&limits).into_iter();
-        let assumed = assumed.chain(wording::assumed_copies(self.assessment)).map(|it| it.english);
+        let assumed =
+            assumed.chain(wording::assumed_redundancy(self.assessment)).map(|it| it.english);
         let assumed = Vec::from_iter(assumed.chain(limits.assumed_placement.map(String::from)));
         if !assumed.is_empty() {
             self.wrap(Some(Ink::Doubt), "", &format!("Assumed: {}.", assumed.join("; ")));

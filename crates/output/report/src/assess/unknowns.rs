@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::localized::both;
 use super::names::{self, reason, some_own};
-use super::wording::{assumed_copies, input_name, sentence};
+use super::wording::{assumed_redundancy, input_name, sentence};
 use crate::check::{coverage, doubts};
 
 /// The JSON has the rest.
@@ -52,7 +52,7 @@ fn contradiction(contradiction: &Contradiction) -> Phrase {
 pub(super) fn inventory(assessment: &ClusterAssessment<'_>) -> Value {
     let coverage = assessment.inspection.source.coverage();
     let placement = coverage.assumed_placement.map(reason);
-    let assumed = [coverage::assumed(&coverage), assumed_copies(assessment), placement];
+    let assumed = [coverage::assumed(&coverage), assumed_redundancy(assessment), placement];
     let assumed = Phrase::join(assumed.into_iter().flatten(), "; ", "；");
     let mut inventory = coverage.inventory;
     // Of a large cluster, the page keeps the servers that need attention.

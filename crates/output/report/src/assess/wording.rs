@@ -6,6 +6,7 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::Change;
 use hadr_assess::degradation::Degraded;
 use hadr_assess::doubts::Doubt;
+use hadr_assess::inspection::Unlisted;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
@@ -52,7 +53,17 @@ pub(super) fn figures(outcome: &Outcome) -> [Phrase; 3] {
 
 /// The verdict on one failure, or `None` if its class has no target.
 pub(super) fn target_verdict(outcome: &Outcome, targets: &Targets) -> Option<Phrase> {
-    targets.cover(outcome.class).then(|| names::verdict(outcome.meets(targets)))
+    let is_met = outcome.meets(targets);
+    let excess = hidden_excess(outcome, targets).filter(|_| is_met == Some(false));
+    let narrow_miss = excess.map(|by| phrase!("missed by {by}", "未达标（超出 {by}）", by));
+    targets.cover(outcome.class).then(|| narrow_miss.unwrap_or_else(|| names::verdict(is_met)))
+}
+
+/// The time by which the RTO exceeds its target, if rounding makes the two look equal.
+fn hidden_excess(outcome: &Outcome, targets: &Targets) -> Option<Phrase> {
+    let (rto, target) = (outcome.headline.rto.s?, targets.rto(outcome.class)?);
+    let is_hidden = target < rto && names::time(rto) == names::time(target);
+    is_hidden.then(|| Phrase::rounded(rto.0 - target.0))
 }
 
 /// Why the runs cannot tell whether a failure meets the targets.
@@ -141,17 +152,28 @@ pub(super) fn claim_without_placement(assessment: &ClusterAssessment<'_>) -> Opt
 
 /// The single points of failure that no file names, and that no count includes.
 pub(super) fn unlisted_single_points(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
-    assessment.inspection.has_unlisted_single_points().then(|| {
-        Phrase::new(
+    let kinds = assessment.inspection.unlisted_single_points();
+    let sentences = kinds.iter().map(|kind| match kind {
+        Unlisted::DataNodes => Phrase::new(
             "No file lists the DataNodes, but each is a single point of failure for HDFS, because \
              dfs.replication is 1",
             "没有文件列出 DataNode，但 dfs.replication 为 1，因此每个 DataNode 都是 HDFS 的单点故障",
-        )
-    })
+        ),
+        Unlisted::TabletServers => Phrase::new(
+            "No file lists all tablet servers, but each is a single point of failure for Kudu, \
+             because a tablet has fewer than three replicas",
+            "没有文件列出所有 Tablet 服务器，但副本少于三个，因此每台都是 Kudu 的单点故障",
+        ),
+        Unlisted::Impalads => Phrase::new(
+            "No file lists the impalads, but each is a single point of failure for its own clients",
+            "没有文件列出 impalad，但每个 impalad 都是其客户端的单点故障",
+        ),
+    });
+    (!kinds.is_empty()).then(|| Phrase::join(sentences, ". ", "。"))
 }
 
-/// A clause with the guesses about copies of the data, if the results rest on one.
-pub(super) fn assumed_copies(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
+/// A clause with the guesses about copies and load balancers, if the results rest on one.
+pub(super) fn assumed_redundancy(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     let topics = assessment.inspection.assumes_lone_partitions().then(|| {
         Phrase::new(
             "Kafka's undeclared topics have the default of one replica",
@@ -164,14 +186,20 @@ pub(super) fn assumed_copies(assessment: &ClusterAssessment<'_>) -> Option<Phras
             "各数据库复制同一个主库，否则每个数据库都是单点故障",
         )
     });
-    let clauses = Vec::from_iter(topics.into_iter().chain(databases));
+    let coordinators = assessment.inspection.assumes_direct_impala_clients().then(|| {
+        Phrase::new(
+            "Impala has no load balancer, since no haproxy.cfg shows one",
+            "Impala 没有负载均衡器（没有 haproxy.cfg 表明有）",
+        )
+    });
+    let clauses = Vec::from_iter([topics, databases, coordinators].into_iter().flatten());
     (!clauses.is_empty()).then(|| Phrase::join(clauses, ", and ", "，且"))
 }
 
 /// What to say if the dependency graph has no single point of failure.
 pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> Phrase {
-    if let Some(datanodes) = unlisted_single_points(assessment) {
-        return datanodes;
+    if let Some(unlisted) = unlisted_single_points(assessment) {
+        return unlisted;
     }
     let unmeasured = is_unmeasured(assessment)
         .then(|| Phrase::new("a service was not measured", "有服务未能测量"));
