@@ -10,7 +10,6 @@ use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
 use hadr_report::compare::json;
-use hadr_report::compare::page::Language;
 use hadr_report::compare::results::{CompareResults, PageInputs, Provenance};
 use hadr_report::compare::text::run_range;
 use hadr_report::pretty;
@@ -18,6 +17,7 @@ use hadr_report::run::text::TextOptions;
 use hadr_report::versions::model_versions;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
+use hadr_text::Language;
 
 use super::cache::CacheArgs;
 use super::campaign::Terminal;

@@ -9,10 +9,10 @@ use hadr_plan::outcome::{Outcome as PlanOutcome, Status};
 use hadr_plan::{DesignKind, Sampling};
 use hadr_report::ci::sarif;
 use hadr_report::command_line::program;
-use hadr_report::compare::page::Language;
 use hadr_report::plan::{self, Report, ci, text};
 use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
+use hadr_text::Language;
 
 use super::campaign::{BatchArgs, step_bar};
 use super::ci::CiArgs;

@@ -19,10 +19,10 @@ use hadr_plan::production::Judgement;
 use hadr_plan::side_by_side::{SideBySide, side_by_side};
 use hadr_plan::{DesignKind, Environment, OnInterim, PlanError, Sampling};
 use hadr_report::command_line::CommandLine;
-use hadr_report::compare::page::Language;
 use hadr_report::plan::{JSON_FILE, Report};
 use hadr_runner::run_cache::RunCache;
 use hadr_systems::notes::{Note, NoteKind};
+use hadr_text::Language;
 
 use self::inputs::{EXAMPLE_NAME, read_estate, read_file};
 use crate::cache::DiskCache;

@@ -1,5 +1,4 @@
-//! The screens that a model met when it followed the manual with inputs of its own, which are in
-//! tests/data/judged-manual.
+//! Follows the manual with a new user's inputs, which are in tests/data/judged-manual.
 
 use super::cli::Folder;
 use super::plan::plan;

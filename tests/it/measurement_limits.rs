@@ -15,7 +15,7 @@ fn a_run_that_ends_between_slow_requests_meets_no_full_recovery() {
     );
     let longer = "--set run.stability=16m --set run.horizon=1h";
     for (flags, status, phrase) in [
-        ("--full-recovery --rto 5m", 3, "wait for a silent DataNode"),
+        ("--full-recovery --rto 5m", 3, "wait for an unreachable DataNode"),
         // Writes are slow until the DataNode is marked dead, after a quarter of an hour.
         (&format!("--full-recovery --rto 5m {longer}"), 1, ""),
         (&format!("--full-recovery --rto 17m {longer}"), 0, ""),
@@ -26,7 +26,7 @@ fn a_run_that_ends_between_slow_requests_meets_no_full_recovery() {
         expect(&folder, &format!("compare lost.toml --runs 1 {flags}"), status, phrase);
     }
     let within = |measure| format!(r#"run lost.toml --set 'objectives=["{measure} < 5m"]'"#);
-    expect(&folder, &within("rto"), 3, "wait for a silent DataNode");
+    expect(&folder, &within("rto"), 3, "wait for an unreachable DataNode");
     expect(&folder, &within("service_rto"), 0, "");
 }
 

@@ -3,6 +3,7 @@
 mod accounting;
 mod agreement;
 mod assessments;
+mod bystanders;
 mod compose;
 mod containers;
 mod corrections;

@@ -35,6 +35,8 @@ fn an_unset_topic_factor_is_a_guess() {
     for line in ["default.replication.factor=1", "offsets.topic.replication.factor=1"] {
         assert!(read(&brokers(line)).rules().contains(CERTAIN), "{line}");
     }
+    let of_licence = brokers("confluent.license.topic.replication.factor=1");
+    assert!(read(&of_licence).rules().contains(GUESSED));
 
     let (status, screen, _) = assess_files(&files, "--rto 5m");
     assert!(status == 3 && screen.starts_with("The answer is unknown"), "{screen}");

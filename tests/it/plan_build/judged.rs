@@ -1,5 +1,4 @@
-//! Plans for clusters and data that exist. A model that reviewed the plans of the first four
-//! estates in tests/data/judged-plans found the faults that these tests exclude.
+//! Plans for clusters and data that exist, from the estates in tests/data/judged-plans.
 
 use std::collections::BTreeSet;
 use std::path::Path;

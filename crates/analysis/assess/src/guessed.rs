@@ -14,7 +14,9 @@ use crate::doubts::{Difference, Doubt, Remedy};
 use crate::inspection::Inspection;
 
 pub(crate) const NAMENODE_FILE: &str = "a NameNode's hdfs-site.xml";
-const FACTOR: &str = "default.replication.factor";
+pub(crate) const FACTOR: &str = "default.replication.factor";
+pub(crate) const FACTOR_OPTION: &str =
+    "--set config.kafka.default.replication.factor=N (your topics' lowest)";
 
 /// One other value of one guess.
 pub(crate) struct Case {
@@ -97,7 +99,7 @@ fn further_ensembles(servers: &[SimulatedServer]) -> Vec<Case> {
         Case {
             reason,
             name: format!("one ZooKeeper server for {group}"),
-            remedy: Remedy::File("a site file that defines that variable"),
+            remedy: Remedy::File("the site file that defines the variable in ha.zookeeper.quorum"),
             variation: Variation::Weaker,
             is_certain: false,
             is_of_unseen_role: false,
@@ -178,8 +180,7 @@ pub(crate) fn default_topics(inspection: &Inspection) -> Vec<Case> {
 
 fn topic_factor(factor: usize) -> Case {
     let reason = "no file gives the replication factor of undeclared topics";
-    let option = "--set config.kafka.default.replication.factor=N (your topics' lowest)";
-    Case::of_setting(reason, option, ["kafka", FACTOR, &factor.to_string()])
+    Case::of_setting(reason, FACTOR_OPTION, ["kafka", FACTOR, &factor.to_string()])
 }
 
 /// The simulated replicas always acknowledge. Real ones do so only if their own file says so, and

@@ -325,7 +325,7 @@ impl ClusterAssessment<'_> {
             return None;
         }
         let is_critical = 0 < self.risks.count(Severity::Lethal);
-        let mut results = vec![self.judge(&self.outcomes, &self.doubts, is_critical)];
+        let mut results = vec![self.evaluate(&self.outcomes, &self.doubts, is_critical)];
         results.extend(self.dr.as_ref().map(DrStudy::passes));
         all_hold(&results)
     }
@@ -333,21 +333,28 @@ impl ClusterAssessment<'_> {
     /// The same for the changed files, without DR designs. It needs both changes and targets.
     pub fn passes_after_changes(&self) -> Option<bool> {
         let Advice { after, doubts, is_critical, .. } = &self.advice;
-        self.judge(after, doubts, *is_critical)
+        self.evaluate(after, doubts, *is_critical)
     }
 
-    fn judge(&self, outcomes: &[Outcome], doubts: &[Doubt], is_critical: bool) -> Option<bool> {
+    fn evaluate(&self, outcomes: &[Outcome], doubts: &[Doubt], is_critical: bool) -> Option<bool> {
         let mut results = Vec::from_iter(outcomes.iter().map(|one| one.meets(&self.targets)));
         if may_avoid_misses(doubts) {
             results.clear();
         }
         results.extend(doubts.iter().map(|doubt| doubt.is_certain_miss().then_some(false)));
         results.push(Some(!is_critical));
-        let is_contradicted =
-            !self.inspection.source.coverage().inventory.contradictions.is_empty();
-        let is_partial = !self.untested.is_empty() || !self.broken_services.is_empty();
-        results.extend((outcomes.is_empty() || is_partial || is_contradicted).then_some(None));
+        let is_open = outcomes.is_empty() || self.is_partly_tested() || self.is_contradicted();
+        results.extend(is_open.then_some(None));
         all_hold(&results)
+    }
+
+    pub fn is_partly_tested(&self) -> bool {
+        !self.untested.is_empty() || !self.broken_services.is_empty()
+    }
+
+    /// Whether the files disagree about the servers.
+    pub fn is_contradicted(&self) -> bool {
+        !self.inspection.source.coverage().inventory.contradictions.is_empty()
     }
 }
 

@@ -4,7 +4,7 @@
 //! values would prove nothing.
 
 use hadr_check::{Design, Origin};
-use hadr_import::{PathImport, SimulatedServer, StandIn, same_host};
+use hadr_import::{Coverage, PathImport, SimulatedServer, StandIn, same_host};
 use hadr_scenario::RawSetting;
 
 use crate::guessed::NAMENODE_FILE;
@@ -14,14 +14,15 @@ pub(crate) struct MissingFile {
     pub(crate) file: &'static str,
 }
 
-/// The roles whose servers can differ in a setting that decides a failover, and their files.
-const OWN_FILES: [(&str, &str); 6] = [
-    ("namenode", "hdfs-site.xml"),
-    ("zookeeper", "zoo.cfg"),
-    ("resourcemanager", "yarn-site.xml"),
-    ("kafka-broker", "server.properties"),
-    ("database", "my.cnf"),
-    ("database", "patroni.yml"),
+/// The roles whose servers can differ in a setting that decides a failover, their file, and
+/// what to ask for.
+const OWN_FILES: [(&str, &str, &str); 6] = [
+    ("namenode", "hdfs-site.xml", "each NameNode's hdfs-site.xml"),
+    ("zookeeper", "zoo.cfg", "each ZooKeeper server's zoo.cfg"),
+    ("resourcemanager", "yarn-site.xml", "each ResourceManager's yarn-site.xml"),
+    ("kafka-broker", "server.properties", "each broker's server.properties"),
+    ("database", "my.cnf", "each database server's my.cnf"),
+    ("database", "patroni.yml", "each database server's patroni.yml"),
 ];
 
 pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile> {
@@ -29,8 +30,9 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
     let count = |role| all.iter().filter(|it| it.role == role && it.stand_in.is_none()).count();
     let runs = |role| 0 < count(role);
     // A cluster manager's export and a container's image stand for the files that they generate.
-    let is_generated = import.coverage.manager.is_some() || design.has_containers();
-    let lacks = |family| !is_generated && !has_settings(design, family);
+    let Coverage { manager, container_roles, .. } = &import.coverage;
+    let is_generated = |role| manager.is_some() || container_roles.contains(role);
+    let lacks = |role, family| !is_generated(role) && !has_settings(design, family);
 
     let default_fs = design.first_of(&["fs.defaultFS", "fs.default.name"]);
     let uses_hdfs = default_fs.is_some_and(|it| it.value.starts_with("hdfs://"));
@@ -47,29 +49,35 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
             NAMENODE_FILE,
         ),
         (
-            runs("namenode") && default_fs.is_none() && !is_generated,
+            runs("namenode") && default_fs.is_none() && !is_generated("namenode"),
             "no file sets fs.defaultFS",
             "core-site.xml",
         ),
-        (runs("zookeeper") && lacks("zookeeper"), "no file gives ZooKeeper's settings", "zoo.cfg"),
-        (uses_etcd && lacks("etcd"), "no file gives etcd's settings", "an etcd member's file"),
         (
-            has_database && lacks("mysql") && lacks("postgresql"),
+            runs("zookeeper") && lacks("zookeeper", "zookeeper"),
+            "no file gives ZooKeeper's settings",
+            "zoo.cfg",
+        ),
+        (
+            uses_etcd && lacks("etcd", "etcd"),
+            "no file gives etcd's settings",
+            "an etcd member's file",
+        ),
+        (
+            has_database && lacks("database", "mysql") && lacks("database", "postgresql"),
             "no file gives the database's settings",
             "my.cnf or patroni.yml",
         ),
         (
-            runs("kudu-master") && !is_generated && !has_kudu_master_flags(design),
+            runs("kudu-master") && !is_generated("kudu-master") && !has_kudu_master_flags(design),
             "no file gives the Kudu masters' flags",
             "a Kudu master's flag file",
         ),
-        (
-            OWN_FILES.iter().any(|(role, file)| lacks_one_copy(import, role, file)),
-            "a server's folder lacks the file that its peers have",
-            "that server's file",
-        ),
     ];
-    let missing = files.into_iter().filter(|(is_missing, ..)| *is_missing);
+    let copies = OWN_FILES.map(|(role, file, remedy)| {
+        (lacks_one_copy(import, role, file), "only some servers' files were found", remedy)
+    });
+    let missing = files.into_iter().chain(copies).filter(|(is_missing, ..)| *is_missing);
     missing.map(|(_, reason, file)| MissingFile { reason, file }).collect()
 }
 

@@ -15,6 +15,7 @@ use crate::Error;
 use crate::cluster::Cluster;
 use crate::doubts::{Answer, Difference, Doubt, Remedy, Variants};
 use crate::failures::{StandardFailure, is_stand_in};
+use crate::guessed::{FACTOR, FACTOR_OPTION};
 use crate::inspection::Inspection;
 use crate::outcome::Outcome;
 use crate::simulator::Simulator;
@@ -113,6 +114,8 @@ fn undescribed(cluster: &Cluster<'_>, systems: Systems, used: &[String]) -> Vec<
 fn unknown(doubt: &Doubt) -> Gap {
     match &doubt.remedy {
         Remedy::Line(line) => Gap::Unknown { line: Some(line.clone()), file: None },
+        // `plan` has no `--set`, so the setting must be in the files.
+        Remedy::File(FACTOR_OPTION) => Gap::Unknown { line: None, file: Some(FACTOR) },
         Remedy::File(file) => Gap::Unknown { line: None, file: Some(*file) },
     }
 }

@@ -132,6 +132,7 @@ fn run(
         invented_hosts: inventory::invented_hosts(&draft.cluster.facts),
         assumed_placement,
         behind_vip: draft.cluster.behind_vip.clone(),
+        container_roles: inputs.containers.containers.iter().map(|it| it.role).collect(),
         inventory,
         manager: draft.cluster.manager,
     };

@@ -5,7 +5,7 @@ use hadr_text::{paragraph, plural};
 use serde_json::{Value, json};
 
 use crate::format::paint::{Ink, Paint};
-use crate::frame::texts::by_language;
+use crate::frame::texts::both;
 
 /// A reader with half a minute takes in no more.
 const SHOWN_MAX: usize = 3;
@@ -112,7 +112,7 @@ pub fn write_to(notes: &Notes, document: &mut Value) {
 pub(crate) fn for_page(notes: &Notes) -> Value {
     Value::from_iter(notes.iter().map(|note| {
         let mut entry = json!(note);
-        entry["text"] = by_language(&note.text);
+        entry["text"] = both(&note.text);
         entry
     }))
 }

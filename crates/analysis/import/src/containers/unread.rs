@@ -127,7 +127,7 @@ const DAEMONS: [&str; 17] = [
     "etcd",
     HAPROXY,
     "hiveserver",
-    HBASE_MASTER,
+    HMASTER,
     "impalad",
     "journalnode",
     "metastore",
@@ -141,14 +141,14 @@ const DAEMONS: [&str; 17] = [
     "zookeeper",
 ];
 const HAPROXY: &str = "haproxy";
-const HBASE_MASTER: &str = "hmaster";
+const HMASTER: &str = "hmaster";
 /// Not in `DAEMONS`, because the names and settings of its clients have this word too.
 const KAFKA: &str = "kafka";
 const MYSQLD: &str = "mysqld";
 pub(crate) const BROKER: &str = "kafka-broker";
 /// The ends of the names of the roles whose last word is too common to show them, and their daemon.
 const RENAMED: [(&str, &str); 4] =
-    [("-proxy", HAPROXY), ("hbase-master", HBASE_MASTER), (BROKER, KAFKA), (DATABASE, MYSQLD)];
+    [("-proxy", HAPROXY), ("hbase-master", HMASTER), (BROKER, KAFKA), (DATABASE, MYSQLD)];
 /// Words in the names of the members of a replicated database.
 const MEMBERS: [&str; 6] = ["master", "primary", "replica", "secondary", "slave", "standby"];
 /// The ends of the names of the variables with which an entry script chooses its daemon. Other
@@ -172,8 +172,8 @@ fn daemons_of(service: &Service, product: Option<&Product>) -> Vec<&'static str>
         names.any(|name| name.to_lowercase().contains(product))
     };
     let known = |word: &String| match word.as_str() {
-        "master" => mentions("hbase").then_some(HBASE_MASTER),
-        "hbmaster" | "hbasemaster" => Some(HBASE_MASTER),
+        "master" => mentions("hbase").then_some(HMASTER),
+        "hbmaster" | "hbasemaster" => Some(HMASTER),
         "broker" => mentions(KAFKA).then_some(KAFKA),
         "mariadbd" => Some(MYSQLD),
         word if word.contains("kafka-server-start") => Some(KAFKA),

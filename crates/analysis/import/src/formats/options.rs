@@ -158,6 +158,8 @@ pub(crate) fn split_bool_prefix(family: &str, name: &str) -> Option<(String, boo
 /// Whether the option exists in MySQL but not in MariaDB.
 pub fn is_mysql_only(name: &str) -> bool {
     let starts = [
+        "default_authentication_plugin",
+        "mysqlx",
         "gtid_mode",
         "enforce_gtid_consistency",
         "rpl_semi_sync_source_",

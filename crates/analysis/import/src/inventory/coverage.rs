@@ -1,5 +1,7 @@
 //! What an import does not cover: services without a model, and servers that no file shows.
 
+use std::collections::BTreeSet;
+
 use super::{Inventory, StandIn};
 use crate::importer::display::one_line;
 
@@ -18,6 +20,8 @@ pub struct Coverage {
     /// The roles whose loss is not to be simulated, because their failover has no model, such as
     /// that of a virtual IP.
     pub behind_vip: Vec<&'static str>,
+    /// The roles that run in the files' containers.
+    pub container_roles: BTreeSet<&'static str>,
     pub inventory: Inventory,
     /// Set if a cluster manager generates the daemons' files.
     pub manager: Option<Manager>,

@@ -56,7 +56,7 @@ pub(crate) fn edit_log_roll(now: &Situation<'_>) -> Option<Consequence> {
     latest(delays, "the next log roll of a NameNode that cannot write its edit log")
 }
 
-/// The longest time until a silent DataNode is declared dead. It expires after two recheck
+/// The longest time until an unreachable DataNode is declared dead. It expires after two recheck
 /// intervals and ten heartbeats, which is checked once per interval.
 pub(super) fn datanode_expiry(recheck: SimDuration, heartbeat: SimDuration) -> SimDuration {
     recheck.times(3) + heartbeat.times(11)

@@ -19,7 +19,7 @@ use crate::simplifications::plan::{
 use crate::simplifications::timing::may_precede;
 use crate::simplifications::{DRILL, Limit, Simplification};
 
-/// The services whose clients wait for a silent DataNode before they try another.
+/// The services whose clients wait for an unreachable DataNode before they try another.
 const BLOCK_USERS: [&str; 7] = [
     "hdfs-read",
     "hdfs-stream",
@@ -122,7 +122,7 @@ pub(super) const ALL: &[Simplification] = &[
             Limit::on(
                 &[Understated::CopyLag],
                 StaticPhrase::new(
-                    "judge the RPO of a site failover instead",
+                    "check the RPO of a site failover instead",
                     "改以站点切换的 RPO 为准",
                 ),
             )
@@ -133,7 +133,7 @@ pub(super) const ALL: &[Simplification] = &[
         rank: 218,
         applies: may_end_before_datanode_is_avoided,
         warning: StaticPhrase::new(
-            "clients can wait for a silent DataNode again after the simulated time has ended",
+            "clients can wait for an unreachable DataNode again after the simulated time has ended",
             "仿真时段结束之后，客户端仍可能再次等待无响应的 DataNode",
         ),
         limit: Some(
@@ -196,7 +196,7 @@ fn checkpoint_period(plan: &Plan<'_>) -> Option<SimDuration> {
     secondaries.map(|it| plan.setting(it, keys::DFS_NAMENODE_CHECKPOINT_PERIOD)).max()
 }
 
-/// The longest time for which a NameNode sends clients to a silent DataNode.
+/// The longest time for which a NameNode sends clients to an unreachable DataNode.
 fn time_to_avoid_datanode(plan: &Plan<'_>) -> Option<SimDuration> {
     let times = plan.all("namenode").map(|namenode| {
         let avoids_stale = plan.setting(namenode, keys::DFS_NAMENODE_AVOID_WRITE_STALE_DATANODE)

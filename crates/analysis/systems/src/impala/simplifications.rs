@@ -30,7 +30,7 @@ pub(super) const ALL: &[Simplification] = &[
             "文件句柄未缓存时，Impala 需要访问 NameNode；本结果假定没有 NameNode 也能查询",
         ),
         limit: Some(Limit::on_rto(StaticPhrase::new(
-            "judge an HDFS workload beside the queries, with --rto",
+            "check an HDFS workload beside the queries, with --rto",
             "在查询之外加入 HDFS 负载，并用 --rto 评判",
         ))),
     },

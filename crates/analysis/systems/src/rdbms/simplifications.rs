@@ -137,7 +137,7 @@ pub(super) const ALL: &[Simplification] = &[
              外",
         ),
         limit: Some(Limit::on_rto(StaticPhrase::new(
-            "add that workload and command, and judge that service",
+            "add that workload and command, and check that service",
             "加入该负载和命令，并以该服务为准",
         ))),
     },

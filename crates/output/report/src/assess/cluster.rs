@@ -6,11 +6,11 @@ use hadr_systems::graph::{Impact, Kind, role_label};
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::localized::both;
 use super::names::{self, some, some_named, some_own};
 use super::wording::{self, sentence};
 use super::{diagram, placement};
 use crate::format::group_by;
+use crate::frame::texts::both;
 
 /// The JSON and the graph have the rest.
 const RACKS_MAX: usize = 24;

@@ -9,7 +9,7 @@ use hadr_text::Phrase;
 use petgraph::graph::NodeIndex;
 use serde_json::{Value, json};
 
-use super::localized::both;
+use crate::frame::texts::both;
 
 /// In SVG units.
 const ROW_HEIGHT: usize = 38;

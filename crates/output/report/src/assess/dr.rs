@@ -8,7 +8,6 @@ use hadr_systems::chinese;
 use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::localized::both;
 use super::names::{self, figure, some_named, some_own};
 use crate::compare::answer::named_design;
 use crate::compare::conclusion::headline;
@@ -16,6 +15,7 @@ use crate::compare::decision::grouped;
 use crate::compare::figures::misses;
 use crate::format::paint::Paint;
 use crate::frame::texts;
+use crate::frame::texts::both;
 
 pub(super) fn inputs(study: &DrStudy) -> Phrase {
     let DrStudy { given, stored_tb, changed_tb_per_day, distance_km, bandwidth_gbit_s, .. } = study;

@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
-use hadr_assess::doubts::Doubt;
 use hadr_assess::outcome::Outcome;
 use hadr_check::{Severity, count_mistakes};
 use hadr_import::Bearing;
@@ -71,15 +70,11 @@ fn partial_reading(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     let unread = wording::unread(assessment, Bearing::Figures)
         .map(|input| phrase!("hadr did not assess {input}", "hadr 未评估 {input}", input));
     let difference =
-        is_contradicted(assessment).then(|| Phrase::new("the files differ", "配置文件不一致"));
+        assessment.is_contradicted().then(|| Phrase::new("the files differ", "配置文件不一致"));
     let reason = unread.or(difference)?;
     (assessment.passes().is_none() && !wording::is_unmeasured(assessment)).then(|| {
         phrase!("The answer is unknown, because {reason}.", "结论未知：{reason}。", reason)
     })
-}
-
-fn is_contradicted(assessment: &ClusterAssessment<'_>) -> bool {
-    !assessment.inspection.source.coverage().inventory.contradictions.is_empty()
 }
 
 fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase {
@@ -250,7 +245,7 @@ fn verdict(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     };
     let is_partial = wording::unread(assessment, Bearing::Findings).is_some()
         || partial_reading(assessment).is_some()
-        || assessment.doubts.iter().any(Doubt::is_certain_miss)
+        || !assessment.doubts.is_empty()
         || obstacle_after_changes(assessment).is_some();
     let subject = match is_partial {
         true => Phrase::new("What was simulated", "已仿真的部分"),
@@ -288,11 +283,12 @@ fn obstacle_after_changes(assessment: &ClusterAssessment<'_>) -> Option<Phrase> 
             reason,
         ));
     }
-    let is_partial = !assessment.untested.is_empty() || !assessment.broken_services.is_empty();
     let reasons = [
         advice.doubts.first().map(doubts::explanation),
-        is_contradicted(assessment).then(|| Phrase::new("the files differ", "配置文件不一致")),
-        is_partial.then(|| Phrase::new("not everything was tested", "有些部分未经测试")),
+        assessment.is_contradicted().then(|| Phrase::new("the files differ", "配置文件不一致")),
+        assessment
+            .is_partly_tested()
+            .then(|| Phrase::new("not everything was tested", "有些部分未经测试")),
     ];
     let reason = reasons.into_iter().flatten().next()?;
     assessment.passes_after_changes().is_none().then(|| {
@@ -373,7 +369,8 @@ fn gaps(assessment: &ClusterAssessment<'_>) -> impl Iterator<Item = Phrase> {
         }),
         (!untested.english.is_empty())
             .then(|| phrase!("not tested: {untested}", "未测试：{untested}", untested)),
-        is_contradicted(assessment)
+        assessment
+            .is_contradicted()
             .then(|| Phrase::new("the files contradict each other", "配置文件相互矛盾")),
     ];
     clauses.into_iter().flatten().map(sentence)

@@ -1,14 +1,9 @@
 //! Keeps both languages in the page's data until one is chosen, so that no part needs to know it.
 
-use hadr_text::{Language, Phrase};
+use hadr_text::Language;
 use serde_json::Value;
 
-/// A phrase in the form of a catalogue's entry.
-pub(super) fn both(phrase: &Phrase) -> Value {
-    Value::from_iter(Language::ALL.map(|language| (language.code(), phrase.in_language(language))))
-}
-
-/// Replaces each such entry with its text in `language`.
+/// Replaces each entry of a catalogue with its text in `language`.
 pub(super) fn localize(data: &mut Value, language: Language) {
     if let Some(text) = data.get_mut(language.code()) {
         *data = text.take();

@@ -9,12 +9,13 @@ use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 
 use super::leftovers::{self, ManualFix};
-use super::localized::{both, localize};
+use super::localized::localize;
 use super::wording::{self, sentence};
 use super::{cluster, dr, names, results, unknowns};
 use crate::check::text::{label, proof_text};
 use crate::evidence::Evidence;
 use crate::frame::Page;
+use crate::frame::texts::both;
 
 const PAGE: Page = Page {
     // As part of the body, the script leaves the page readable without JavaScript.

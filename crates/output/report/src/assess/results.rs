@@ -8,10 +8,10 @@ use hadr_systems::chinese;
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::localized::both;
 use super::names::{self, figure, some_own};
 use super::waits;
 use super::wording::{self, sentence};
+use crate::frame::texts::both;
 
 pub(super) fn results(assessment: &ClusterAssessment<'_>) -> Value {
     let ClusterAssessment { failures, outcomes, advice, targets, .. } = assessment;

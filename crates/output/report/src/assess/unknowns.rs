@@ -7,10 +7,10 @@ use hadr_import::{
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::localized::both;
 use super::names::{self, reason, some_own};
 use super::wording::{assumed_redundancy, input_name, sentence};
 use crate::check::{coverage, doubts};
+use crate::frame::texts::both;
 
 /// The JSON has the rest.
 const ROWS_MAX: usize = 500;

@@ -316,6 +316,11 @@ pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> Phrase {
             "Run the containers on several machines; no setting helps while they share one.",
             "请把容器分布到多台机器上；只要它们共用一台，任何配置都无济于事。",
         ),
+        // A guess or a gap can leave the answer unknown although every failure meets the targets.
+        None if is_met && assessment.passes() != Some(true) => Phrase::new(
+            "No setting is suggested, because no simulated failure misses the targets.",
+            "所仿真的故障均已达标，因此没有建议修改的配置。",
+        ),
         None if is_met => {
             Phrase::new("No setting needs to change to meet the targets.", "无需修改配置即可达标。")
         }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
+use hadr_measure::service_level::ServiceLevel;
 use hadr_recovery::Figure;
 use hadr_recovery::basis::{Basis, basis_of};
 use hadr_systems::notes::{Note, NoteKind};
@@ -119,12 +120,14 @@ fn definitions(assessment: &Assessment) -> impl Iterator<Item = Phrase> {
 }
 
 fn measures(Assessment { targets, .. }: &Assessment) -> Phrase {
+    let limit = Phrase::rounded(ServiceLevel::DELAY_MAX);
     let rto = match targets.full_recovery {
         true => Phrase::new(level(targets), "RTO 是完全恢复所需的时间：不再有请求失败或变慢。"),
         false => phrase!(
             "The RTO is the total time for which a service is down: its requests fail, stall or \
-             mostly take over 60 s. With shorter delays, it is only degraded.",
-            "RTO 是服务中断的总时间：请求失败、停滞或多数耗时超过 60 秒。延迟更短时只算降级。",
+             mostly take over {limit}. With shorter delays, it is only degraded.",
+            "RTO 是服务中断的总时间：请求失败、停滞或多数耗时超过 {limit}。延迟更短时只算降级。",
+            limit,
         ),
     };
     phrase!("{rto} The RPO is the largest loss seen.", "{rto}RPO 取观察到的最大丢失量。", rto)

@@ -6,10 +6,10 @@ use hadr_check::CheckReport;
 use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use hadr_systems::notes::Notes;
-use hadr_text::Phrase;
+use hadr_text::{Language, Phrase};
 use serde_json::Value;
 
-use super::page::{self, Language, Screened, Source};
+use super::page::{self, Screened, Source};
 use super::runs_csv::{Labels, labelled_runs};
 use super::{json, planes, text};
 use crate::hypothetical::Hypothetical;

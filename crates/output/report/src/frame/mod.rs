@@ -4,11 +4,10 @@
 
 pub(crate) mod texts;
 
+use hadr_text::Language;
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, UndefinedBehavior, Value as Variable};
 use serde_json::{Map, Value, json};
-
-use crate::compare::page::Language;
 
 const STYLE: &str = include_str!("frame.css");
 const TEXTS: &str = include_str!("texts.json");

@@ -3,10 +3,9 @@
 use std::sync::LazyLock;
 
 use hadr_systems::SERVICE_LABELS;
+use hadr_text::Language;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
-
-use crate::compare::page::Language;
 
 /// Each file maps a key to its text in every language. No key is in two files.
 const FILES: [&str; 3] = [super::TEXTS, crate::compare::page::TEXTS, crate::plan::page::TEXTS];
@@ -29,7 +28,7 @@ pub(crate) fn find(key: &str, language: Language) -> Option<&'static str> {
 }
 
 /// A phrase in the form of a catalogue's entry.
-pub(crate) fn by_language(phrase: &hadr_text::Phrase) -> Value {
+pub(crate) fn both(phrase: &hadr_text::Phrase) -> Value {
     Value::from_iter(Language::ALL.map(|it| (it.code(), phrase.in_language(it))))
 }
 

@@ -17,9 +17,9 @@ use hadr_core::model::Registry;
 use hadr_deploy::Build;
 use hadr_plan::outcome::{Outcome, Plan, Status};
 use hadr_systems::notes::Notes;
+use hadr_text::Language;
 use serde_json::{Value, json};
 
-use super::compare::page::Language;
 use super::pretty;
 use crate::evidence::Evidence;
 use crate::versions::Versions;

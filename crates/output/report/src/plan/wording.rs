@@ -10,12 +10,12 @@ use hadr_plan::outcome::{
 use hadr_plan::{Disaster, Protection};
 use hadr_recovery::{FailureClass, Figure, FigureKind, Seconds};
 use hadr_systems::chinese;
-use hadr_text::Phrase;
+use hadr_text::{Language, Phrase};
 use serde::Serialize;
 
 use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, time};
-use crate::compare::page::{Language, translations};
+use crate::compare::page::translations;
 use crate::format::group_by;
 use crate::format::labels::display_label;
 use crate::frame::texts::{self, variant_name};

@@ -124,6 +124,8 @@ fn is_factor_unknown(cluster: &Cluster<'_>) -> bool {
         let is_lone = |topic: &str| topic.trim().split(':').nth(2) == Some("1");
         let is_one = match setting.key.as_str() {
             "create.topics" => setting.value.split(',').any(is_lone),
+            // Confluent's licence and metrics topics hold nothing that an application needs.
+            key if key.starts_with("confluent.") => false,
             key => key.ends_with(".replication.factor") && setting.value == "1",
         };
         setting.family == Some("kafka") && setting.counts && is_one

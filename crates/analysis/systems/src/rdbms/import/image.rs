@@ -41,10 +41,13 @@ fn mounts_options(service: &Service) -> bool {
     service.volumes.iter().any(|it| it.ends_with(".cnf") || it.contains("etc/my"))
 }
 
+/// The images of MySQL, and of Percona Server, which has its defaults.
+const MYSQL_IMAGES: [&str; 4] = ["mysql", "mysql-server", "percona", "percona-server"];
+
 /// Whether it has the defaults of MySQL since 5.7. Those of older releases are like MariaDB's.
 fn is_recent_mysql(service: &Service) -> bool {
     let is_old = service.major_version == Some(5) && matches!(service.minor_version, Some(..7));
-    ["mysql", "mysql-server"].contains(&service.image_name()) && !is_old
+    MYSQL_IMAGES.contains(&service.image_name()) && !is_old
 }
 
 /// The servers, the primary first. Empty unless they evidently form one replicated database.
@@ -99,7 +102,11 @@ fn add(services: &[Service], output: &mut Output<'_>) -> Result<(), Diagnostic> 
     let found = servers(services);
     // The reader of those files matches them with the containers itself.
     let has_files = output.others.iter().any(|it| [MY_CNF.name, PATRONI_YML.name].contains(&it.1));
-    let configured = Vec::from_iter(services.iter().filter(|service| mounts_options(service)));
+    // Exporters and proxies mount option files too.
+    let is_server =
+        |it: &Service| MYSQL_IMAGES.contains(&it.image_name()) || it.image.contains("mariadb");
+    let configured =
+        Vec::from_iter(services.iter().filter(|it| is_server(it) && mounts_options(it)));
     output.expansion.facts.runs_mysql =
         !configured.is_empty() && configured.into_iter().all(is_recent_mysql);
     if has_files || !output.accept(&[MY_CNF], &found)? {

@@ -51,11 +51,24 @@ fn members(services: &[Service]) -> Vec<&Service> {
     let is_member = |service: &Service| {
         let name = if service.image.is_empty() { &service.name } else { service.image_name() };
         let is_other = OTHERS.iter().any(|word| service.name.contains(word) || name.contains(word))
-            || service.runs(&["etcd", "--etcd", "haproxy", "--confd"]);
+            || service.runs(&["etcd", "--etcd", "haproxy", "--confd", "patronictl"]);
         let is_patroni = is_spilo(service) || has_identity(service) || name.contains("patroni");
         (is_patroni && !is_other).then_some(())
     };
-    services_of(&select(services, is_member, is_spilo))
+    let mut members = services_of(&select(services, is_member, is_spilo));
+    // Beside such members, a container that only has Patroni in its name is some tool.
+    if members.iter().any(|member| shows_configuration(member)) {
+        members.retain(|member| shows_configuration(member));
+    }
+    members
+}
+
+fn shows_configuration(service: &Service) -> bool {
+    let is_config = |path: &String| path.contains("patroni") || path.ends_with(".yml");
+    is_spilo(service)
+        || has_identity(service)
+        || own_file(service).is_some()
+        || service.volumes.iter().any(is_config)
 }
 
 /// The variable that holds the member's whole configuration.

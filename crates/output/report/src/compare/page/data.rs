@@ -16,7 +16,7 @@ use crate::check::json::fix_with_steps;
 use crate::compare::json as compare_json;
 use crate::compare::table::worst_grade;
 use crate::format::decimal::{ratio, seconds};
-use crate::frame::texts::by_language;
+use crate::frame::texts::both;
 use crate::run::page::{timeline_json, us};
 
 /// Maximum number of points per curve, chosen for screen resolution.
@@ -180,9 +180,9 @@ fn findings_json(checked: &CheckReport) -> Vec<Value> {
         };
         json!({
             "severity": severity,
-            "title": by_language(&chinese::title(finding.rule)),
-            "then": by_language(&chinese::consequence(finding)),
-            "instead": by_language(&fix_with_steps(finding)),
+            "title": both(&chinese::title(finding.rule)),
+            "then": both(&chinese::consequence(finding)),
+            "instead": both(&fix_with_steps(finding)),
             "written": finding.wrote.as_ref().zip(finding.at.as_ref())
                 .map(|(wrote, at)| format!("{}: {wrote}", at.location())),
         })

@@ -9,8 +9,7 @@ use hadr_check::CheckReport;
 use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use hadr_systems::notes::Notes;
-pub use hadr_text::Language;
-use hadr_text::Phrase;
+use hadr_text::{Language, Phrase};
 use serde_json::Value;
 
 use crate::frame::{self, Page};

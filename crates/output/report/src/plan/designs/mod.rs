@@ -13,11 +13,12 @@ use hadr_plan::Disaster;
 use hadr_plan::outcome::Assumed;
 use hadr_plan::side_by_side::{Row, SideBySide};
 use hadr_recovery::volumes::{seconds, whole};
+use hadr_text::Language;
 use serde_json::json;
 
 use super::wording::{PLAIN, Wording};
 use crate::ci::{TestResult, failed_property, file_result};
-use crate::compare::page::{self as comparison, Language};
+use crate::compare::page as comparison;
 use crate::frame::{self, Page};
 use crate::pretty;
 

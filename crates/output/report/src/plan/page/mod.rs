@@ -2,13 +2,14 @@
 //!
 //! It adds its own styles, texts and scripts to those of the comparison page.
 
+use hadr_text::Language;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Report;
 use super::text::worst_by_targets;
 use super::wording::Wording;
-use crate::compare::page::{self as comparison, Language};
+use crate::compare::page as comparison;
 use crate::frame::{self, Page};
 
 pub(crate) const PAGE: Page = Page {

@@ -11,10 +11,10 @@ use hadr_core::model::Registry;
 use hadr_runner::snapshot::Snapshot;
 use hadr_runner::{Record, Trace};
 use hadr_systems::notes::Notes;
+use hadr_text::Language;
 pub use messages::{MESSAGES_MAX, described_period};
 use serde_json::Value;
 
-use crate::compare::page::Language;
 use crate::frame::{self, Page};
 
 const PAGE: Page = Page {
