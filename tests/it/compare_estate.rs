@@ -42,6 +42,12 @@ fn shows_each_design_with_what_it_assumes() {
     assert_eq!(column(&rows, "verdict"), json!(["missed", "missed", met, met, met, met]));
     assert!(text.starts_with("A warm standby meets your targets"), "{text}");
     assert!(text.contains("\n  Three cities: It stretches the clusters over 600 km"), "{text}");
+    assert_eq!(text.matches("It stretches").count(), 1, "{text}");
+    assert!(
+        text.lines().any(|it| it.contains("Three cities ") && it.ends_with("too far")),
+        "{text}"
+    );
+    assert!(text.replace('\n', " ").contains("more servers"), "{text}");
 
     let kinds = |row: &Value| column(row["assumed"].as_array().unwrap(), "kind");
     let assumed = Value::from_iter(rows.iter().map(kinds));

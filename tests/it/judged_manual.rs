@@ -56,3 +56,14 @@ fn a_campaign_shows_its_coverage_only_on_request() {
     let has_tables = ["", "--details"].map(|flag| fuzz(flag).1.contains("Faults injected"));
     assert_eq!(has_tables, [false, true]);
 }
+
+#[test]
+fn the_page_of_a_run_names_each_of_a_few_faults() {
+    let folder = Folder::new();
+    folder.expect(&format!("run {INPUTS}/quorum-loss.toml --html run.html"), 0, "2 interruptions");
+    let page = folder.read("run.html");
+    let first = "At 40.000 s, ZooKeeper server zk1 lost power.";
+    assert!(page.contains(&format!("{first} At 60.000 s, ZooKeeper server zk2 lost power.")));
+    // The table counts the repair from the first fault, and the RTO from the second.
+    assert!(!page.contains("The longest step"));
+}

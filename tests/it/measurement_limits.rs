@@ -25,6 +25,9 @@ fn a_run_that_ends_between_slow_requests_meets_no_full_recovery() {
     ] {
         expect(&folder, &format!("compare lost.toml --runs 1 {flags}"), status, phrase);
     }
+    // The note on full recovery must not call a time within the target a miss.
+    let note = "which counts slow requests too, the RTO is unknown";
+    expect(&folder, "compare lost.toml --runs 1 --rto 5m --details", 0, note);
     let within = |measure| format!(r#"run lost.toml --set 'objectives=["{measure} < 5m"]'"#);
     expect(&folder, &within("rto"), 3, "wait for an unreachable DataNode");
     expect(&folder, &within("service_rto"), 0, "");

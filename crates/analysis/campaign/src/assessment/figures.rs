@@ -204,8 +204,10 @@ pub fn full_recovery_miss(case: &Case, targets: &Targets) -> Option<Figure> {
     let is_met =
         |sample: &Sample| sample.verdict(target, targets.confidence).is_met() == Some(true);
     let strict = sample(RtoLevel::FullRecovery);
-    (!is_met(&strict) && is_met(&sample(RtoLevel::Service)))
-        .then(|| strict.tail(targets.confidence))
+    let tail = strict.tail(targets.confidence);
+    // A time within the target is no miss. It is too uncertain to pass, or the model understates it.
+    let figure = if tail.s.is_some_and(|time| time <= target) { Figure::UNKNOWN } else { tail };
+    (!is_met(&strict) && is_met(&sample(RtoLevel::Service))).then_some(figure)
 }
 
 /// Whether some service stayed down until an operator acted, in every run.

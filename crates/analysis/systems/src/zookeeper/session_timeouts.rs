@@ -134,10 +134,10 @@ impl Settings<'_> {
         let min = self.limit(server, "minSessionTimeout", 2)?;
         let max = self.limit(server, "maxSessionTimeout", 20)?;
         let wanted = requested.span?;
-        let (limit, advice) = if max.timeout < wanted.max(min.timeout) {
-            (max, phrase!("raise", "调高"))
+        let limit = if max.timeout < wanted.max(min.timeout) {
+            max
         } else if wanted < min.timeout {
-            (min, phrase!("lower", "调低"))
+            min
         } else {
             return None;
         };
@@ -145,11 +145,10 @@ impl Settings<'_> {
         (!(requested.stock && limit.is_default)).then(|| {
             let (Limit { key, timeout, .. }, name) = (limit, &requested.name);
             phrase!(
-                "ZooKeeper grants a session timeout of {timeout} s, not the {wanted} s of {name}; \
-                 {advice} its {key} to allow that",
-                "ZooKeeper 实际给予的会话超时为 {timeout} 秒，而非 {name} 要求的 {wanted} 秒；如需\
-                 生效，请{advice} ZooKeeper 的 {key}",
-                advice,
+                "ZooKeeper grants a session timeout of {timeout} s, not the {wanted} s of {name}, \
+                 because of its {key}",
+                "ZooKeeper 实际给予的会话超时为 {timeout} 秒，而非 {name} 要求的 {wanted} 秒，因为\
+                 受其 {key} 限制",
             )
         })
     }
@@ -184,11 +183,11 @@ mod tests {
         assert_eq!(
             with(90_000, &[]),
             "ZooKeeper grants a session timeout of 40 s, not the 90 s of \
-             ha.zookeeper.session-timeout.ms; raise its maxSessionTimeout to allow that"
+             ha.zookeeper.session-timeout.ms, because of its maxSessionTimeout"
         );
         let short = with(1_000, &[]);
         assert!(
-            short.contains("of 4 s, not the 1 s") && short.contains("lower its min"),
+            short.contains("of 4 s, not the 1 s") && short.contains("of its minSessionTimeout"),
             "{short}"
         );
         assert_eq!(with(4_000, &[]) + &with(40_000, &[]), "");

@@ -381,12 +381,21 @@ impl Screen<'_> {
             self.wrap(Some(Ink::Doubt), "  ", &text);
         }
         // A failure without an outage shows no harm in its row.
-        let all = assessment.failures.iter().zip(&assessment.outcomes);
-        let degraded = all.filter(|(_, outcome)| !outcome.needs_operator());
-        let degraded = degraded.filter_map(|(it, one)| Some((&it.name, one.degradation.as_ref()?)));
-        if let Some((name, found)) = degraded.max_by_key(|(_, found)| found.weight()) {
-            let condition = capitalised(&after(name).english);
-            self.wrap(None, "  ", &format!("{condition}, {}.", wording::degraded(found)));
+        let most_degraded = |outcomes: &[Outcome]| {
+            let all = assessment.failures.iter().zip(outcomes);
+            let all = all.filter(|(_, outcome)| !outcome.needs_operator());
+            let all = all.filter_map(|(it, one)| Some((&it.name, one.degradation.as_ref()?)));
+            let (name, found) = all.max_by_key(|(_, found)| found.weight())?;
+            Some((found.weight(), format!("{}, {}.", after(name), wording::degraded(found))))
+        };
+        let now = most_degraded(&assessment.outcomes);
+        if let Some((_, text)) = &now {
+            self.wrap(None, "  ", &capitalised(text));
+        }
+        // A change can shorten an outage by turning it into delays.
+        let is_worse = |(weight, _): &(u64, String)| now.as_ref().is_none_or(|it| it.0 < *weight);
+        if let Some((_, text)) = most_degraded(&assessment.advice.after).filter(is_worse) {
+            self.wrap(None, "  ", &format!("With the changes, {text}"));
         }
     }
 

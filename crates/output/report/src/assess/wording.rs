@@ -87,8 +87,9 @@ pub(super) fn degraded(found: &Degraded) -> Phrase {
             delay,
         ),
         false => phrase!(
-            "{share} of the {service} in a period of {duration} wait an extra {delay}",
-            "在 {duration}的时段内，{share} 的请求（{service}）要多等 {delay}",
+            "{share} of the {service} in a period of {duration} without an outage wait an extra \
+             {delay}",
+            "在未中断的 {duration}内，{share} 的请求（{service}）要多等 {delay}",
             service,
             delay,
             duration,

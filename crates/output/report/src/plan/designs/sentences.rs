@@ -127,6 +127,8 @@ impl DesignTable<'_> {
             let risks = plan.risks.iter().filter(|risk| is_general(risk.kind));
             all.extend(risks.map(|risk| wording.risk(risk, plan, context)));
         }
+        let already_said = self.cheaper_misses(wording);
+        all.retain(|caution| !already_said.contains(caution));
         all
     }
 

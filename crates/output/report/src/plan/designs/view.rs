@@ -10,7 +10,7 @@ use hadr_recovery::{Figure, Seconds};
 use serde::Serialize;
 
 use super::sentences::title;
-use super::{DesignTable, row_name};
+use super::{DesignTable, forbidden_distance, row_name};
 use crate::plan::wording::Wording;
 
 #[derive(Serialize)]
@@ -141,7 +141,12 @@ impl DesignTable<'_> {
         let mut cells = vec![title(row, wording)];
         cells.extend(survey.into_iter().flat_map(|survey| self.figures(row, survey, wording)));
         cells.resize(columns - 1, String::new());
+        let is_chosen = self.chosen().is_some_and(|chosen| chosen.design == row.design);
+        // A design that was passed over for its distance must not read as one that would do.
+        let is_too_far =
+            !is_chosen && row.verdict.is_met() == Some(true) && forbidden_distance(row).is_some();
         cells.push(match row.is_applicable {
+            true if is_too_far => wording.say("too-far", &[]),
             true => wording.named("outcome.", row.verdict, &[]),
             false => wording.say("not-applicable", &[]),
         });
@@ -154,8 +159,8 @@ impl DesignTable<'_> {
         RowView {
             name: row_name(row),
             cells,
-            is_chosen: self.chosen().is_some_and(|chosen| chosen.design == row.design),
-            is_met: row.verdict.is_met().filter(|_| row.is_applicable),
+            is_chosen,
+            is_met: row.verdict.is_met().filter(|_| row.is_applicable && !is_too_far),
             rto_s: site_loss.and_then(|[rto, _]| rto.s),
             added_annual_cost: survey.map(|survey| survey.plan.added_annual_cost),
             sentences: self.row_sentences(row, wording),
