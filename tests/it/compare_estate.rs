@@ -47,7 +47,7 @@ fn shows_each_design_with_what_it_assumes() {
         text.lines().any(|it| it.contains("Three cities ") && it.ends_with("too far")),
         "{text}"
     );
-    assert!(text.replace('\n', " ").contains("more servers"), "{text}");
+    assert!(text.contains("if you add servers"), "{text}");
 
     let kinds = |row: &Value| column(row["assumed"].as_array().unwrap(), "kind");
     let assumed = Value::from_iter(rows.iter().map(kinds));

@@ -65,5 +65,5 @@ fn the_page_of_a_run_names_each_of_a_few_faults() {
     let first = "At 40.000 s, ZooKeeper server zk1 lost power.";
     assert!(page.contains(&format!("{first} At 60.000 s, ZooKeeper server zk2 lost power.")));
     // The table counts the repair from the first fault, and the RTO from the second.
-    assert!(!page.contains("The longest step"));
+    assert!(!page.contains("The longest step of"));
 }

@@ -205,7 +205,7 @@ pub fn full_recovery_miss(case: &Case, targets: &Targets) -> Option<Figure> {
         |sample: &Sample| sample.verdict(target, targets.confidence).is_met() == Some(true);
     let strict = sample(RtoLevel::FullRecovery);
     let tail = strict.tail(targets.confidence);
-    // A time within the target is no miss. It is too uncertain to pass, or the model understates it.
+    // A time within the target is no miss, although it is too uncertain to pass.
     let figure = if tail.s.is_some_and(|time| time <= target) { Figure::UNKNOWN } else { tail };
     (!is_met(&strict) && is_met(&sample(RtoLevel::Service))).then_some(figure)
 }

@@ -216,7 +216,7 @@ mod tests {
             ];
             let found = warnings_of(file, &limits);
             assert!(
-                found.iter().any(|one| one.contains(&format!(" of {key};"))),
+                found.iter().any(|one| one.contains(&format!(" of {key},"))),
                 "{file}: {found:?}"
             );
         }
