@@ -2,7 +2,8 @@
 //!
 //! `cargo +nightly fuzz run --fuzz-dir .fuzz estate -- -max_len=65536 -timeout=1`
 //!
-//! The files in examples/estates make a good first corpus.
+//! With a stable toolchain, omit `+nightly` and add `--sanitizer none`. The files in
+//! examples/estates make a good first corpus.
 
 #![no_main]
 
