@@ -19,7 +19,7 @@ fn a_tool_for_patroni_is_no_replica() {
              other: {{{other}}}\n"
         );
         let files = Files::of(&[("docker-compose.yml", &project), ("patroni.yml", config)]);
-        let has_other = read(&files).hosts("database").iter().any(|host| *host == "other");
+        let has_other = read(&files).hosts("database").contains(&"other");
         let (_, screen) = run(&files, "check");
         let is_known = !screen.contains("redundancy is unknown");
         assert_eq!((has_other, is_known), (is_replica, is_replica), "{other}: {screen}");
