@@ -1,6 +1,6 @@
 //! Finds the simplifications of the models that a scenario meets.
 //!
-//! Each gets a note. One that can turn a miss into a pass also has a [`Limit`], which makes that
+//! Each gets a note. One that can turn a miss into a pass also has a `Limit`, which makes that
 //! verdict inconclusive. `docs/systems/README.md` has examples.
 
 mod copies;
