@@ -58,6 +58,31 @@ fn databases_that_no_file_links_may_each_be_a_single_point() {
 }
 
 #[test]
+fn databases_that_no_file_links_meet_no_target() {
+    for (option, expected) in [("", 3), ("read_only=1", 0)] {
+        let [a, b] = [(1, ""), (2, option)]
+            .map(|(id, more)| format!("[mysqld]\nserver_id={id}\nsync_binlog=1\n{more}\n"));
+        let files = Files::of(&[("a/my.cnf", &a), ("b/my.cnf", &b)]);
+        let (status, screen, _) = assess_files(&files, "--rto 1h");
+        assert_eq!(status, expected, "{screen}");
+        assert_eq!(screen.contains("with read_only or relay_log"), expected == 3, "{screen}");
+    }
+}
+
+#[test]
+#[ignore = "run by .ci/long plans"]
+fn a_miss_that_a_load_balancer_would_prevent_is_unknown() {
+    let flags = "IMPALA_SERVER_ARGS=\"-state_store_host=s1 -state_store_2_host=s2 \
+                 -enable_statestored_ha=true -enable_catalogd_ha=true\"\n";
+    let hosts = "impalad = ['i1', 'i2']\ncatalogd = ['c1', 'c2']\n";
+    let files = Files::of(&[("impala", flags), ("hadr-inventory.toml", hosts)]);
+    let (status, screen, _) = assess_files(&files, "--rto 1h");
+    assert!(status == 3 && screen.contains("whether Impala has a load balancer"), "{screen}");
+    // No load balancer is this fast.
+    assert_eq!(assess_files(&files, "--rto 1s").0, 1);
+}
+
+#[test]
 fn a_listed_topic_with_one_replica_is_certain() {
     let rules = |topics: &str| {
         let services = [1, 2, 3].map(|id| {

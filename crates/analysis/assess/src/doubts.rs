@@ -111,7 +111,12 @@ fn of_client_files(Inspection { source, scenario, .. }: &Inspection) -> Option<D
 
 fn of_missing_files(cluster: &Cluster<'_>) -> Vec<Doubt> {
     let Some(import) = &cluster.inspection.source.import else { return Vec::new() };
-    let missing = missing_files::find(&cluster.design(), import).into_iter();
+    // Unrelated servers have no replica to promote, so their recovery takes longer.
+    let replica = cluster.inspection.assumes_replication().then_some(MissingFile {
+        reason: "no file shows that the databases replicate one primary",
+        file: "a replica's my.cnf with read_only or relay_log",
+    });
+    let missing = missing_files::find(&cluster.design(), import).into_iter().chain(replica);
     Vec::from_iter(missing.map(|MissingFile { reason, file }| Doubt {
         reason,
         case: "other settings than those assumed".to_string(),
@@ -209,6 +214,7 @@ impl<'a> Variants<'a> {
     pub(crate) fn of(cluster: &'a Cluster<'a>, simulator: &'a Simulator<'a>) -> Variants<'a> {
         let cases = guessed::settings(&cluster.design()).into_iter();
         let cases = cases.chain(guessed::default_topics(cluster.inspection));
+        let cases = cases.chain(guessed::impala_balancer(cluster.inspection, &cluster.design()));
         let all = cases.chain(guessed::servers(cluster.inspection)).filter_map(|case| {
             let inspection = case.inspect(cluster.inspection)?;
             Some(Variant { case, inspection, results: None })

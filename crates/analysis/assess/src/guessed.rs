@@ -183,6 +183,23 @@ fn topic_factor(factor: usize) -> Case {
     Case::of_setting(reason, FACTOR_OPTION, ["kafka", FACTOR, &factor.to_string()])
 }
 
+/// Impala's own files do not show whether its clients connect through a load balancer.
+pub(crate) fn impala_balancer(inspection: &Inspection, design: &Design<'_>) -> Option<Case> {
+    let hosts = design.of_role("impalad").map(|daemon| design.host(daemon));
+    let servers =
+        String::from_iter(hosts.map(|host| format!(" server {host} {host}:21050 check\n")));
+    inspection.assumes_direct_impala_clients().then(|| Case {
+        reason: "no file shows whether Impala has a load balancer",
+        name: "a load balancer".to_string(),
+        remedy: Remedy::File("a haproxy.cfg that describes it"),
+        variation: Variation::Stronger,
+        is_certain: false,
+        is_of_unseen_role: false,
+        fragment: Some(("haproxy.cfg", format!("listen impala\n bind :21050\n{servers}"))),
+        settings: Vec::new(),
+    })
+}
+
 /// The simulated replicas always acknowledge. Real ones do so only if their own file says so, and
 /// the primary otherwise falls back to asynchronous replication.
 fn unconfirmed_replicas(design: &Design<'_>) -> Option<Case> {

@@ -16,6 +16,10 @@ pub(crate) const HAPROXY_CFG: FileFlag = FileFlag::single(
 
 pub(crate) const FILE: FileKind = FileKind {
     is_idle: |sample| !sample.is_given && !has_known_backends(&haproxy::read(0, sample.text)),
+    paste: Some(|files, flag, fragment| {
+        files.add(flag, fragment);
+        Ok(())
+    }),
     ..FileKind::named(HAPROXY_CFG, &["haproxy.cfg"])
 };
 
