@@ -10,7 +10,7 @@
 
 use std::sync::LazyLock;
 
-use hadr_systems::hadoop::{Files, import};
+use hadr_integrations::hadoop::{Files, import};
 use hadr_scenario::{FileReader, Vocabulary, load};
 use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;

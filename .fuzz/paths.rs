@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 
 use hadr_import::{FolderReader, Inputs, import_paths};
 use hadr_scenario::{FileReader, Vocabulary, load};
-use hadr_systems::IMPORTERS;
+use hadr_integrations::IMPORTERS;
 use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 

@@ -2,9 +2,9 @@
 
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_import::{Inputs, import_paths, is_scenario};
+use hadr_integrations::IMPORTERS;
 use hadr_report::command_line::CommandLine;
 use hadr_scenario::{Diagnostic, FileReader, Override, Vocabulary};
-use hadr_systems::IMPORTERS;
 
 use crate::files::Disk;
 use crate::stored::saved_run::is_saved_run;

@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use hadr_import::{ENTRIES_MAX, FolderReader};
-use hadr_systems::config_files;
+use hadr_integrations::config_files;
 
 use crate::files::authorship::{Content, Kind};
 use crate::files::{Disk, guard};

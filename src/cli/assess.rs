@@ -6,13 +6,13 @@ use clap::{Args, value_parser};
 use hadr_assess::{ClusterAssessment, DEFAULT_RUNS, Request, assess};
 use hadr_campaign::Evaluator;
 use hadr_core::model::Registry;
+use hadr_integrations::config_files;
 use hadr_report::assess::{FILES, ci, dot, json, page, text};
 use hadr_report::ci::TestResult;
 use hadr_report::pretty;
 use hadr_report::run::text::TextOptions;
 use hadr_report::versions::Versions;
 use hadr_scenario::{SourceSpan, Vocabulary};
-use hadr_systems::config_files;
 use hadr_text::{Language, Phrase};
 
 use super::assess_dr::DrArgs;

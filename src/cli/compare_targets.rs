@@ -4,9 +4,9 @@ use clap::Args;
 use hadr_campaign::assessment::{ClassTargets, Confidence, Targets};
 use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
+use hadr_integrations::notes::{NoteKind, Notes};
 use hadr_recovery::{FailureClass, Seconds};
 use hadr_report::notes::sentence;
-use hadr_systems::notes::{NoteKind, Notes};
 
 use super::Failure;
 use super::common::print_stderr;

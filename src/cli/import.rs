@@ -17,7 +17,7 @@ use crate::cluster_input::{ClusterInput, inspect};
 use crate::files::authorship::Kind;
 use crate::files::stamp::stamped;
 use crate::files::write_file;
-use hadr_systems::IMPORTERS;
+use hadr_integrations::IMPORTERS;
 
 /// The flags of all registered importers, followed by the options that they share.
 pub(super) struct UpstreamArgs(Inputs);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::{Args, ValueEnum};
 use hadr_core::model::Registry;
+use hadr_integrations::fault_coverage;
 use hadr_migrate::aliases::ALIASES;
 use hadr_report::check::text::label;
 use hadr_report::command_line::program;
@@ -17,7 +18,6 @@ use hadr_scenario::neutral_targets::NEUTRAL_TARGETS;
 use hadr_scenario::syntax::diagnostic::Sources;
 use hadr_scenario::syntax::source::read_tree;
 use hadr_scenario::syntax::tree::{Node, read_toml};
-use hadr_systems::fault_coverage;
 use serde_json::{Value, json};
 
 use super::common::{Format, print};
@@ -249,7 +249,7 @@ impl Topic {
             }
             Topic::Checks => Table::new(
                 ["name", "severity", "description"],
-                hadr_systems::check_families()
+                hadr_integrations::check_families()
                     .flat_map(|family| family.rules)
                     .map(|rule| [rule.id, label(rule.severity), rule.title]),
             ),

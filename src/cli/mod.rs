@@ -171,7 +171,7 @@ pub fn run(registry: Registry) -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let is_custom_build = hadr_systems::ALL.len() < registry.systems().len();
+    let is_custom_build = hadr_integrations::ALL.len() < registry.systems().len();
     if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
     {
         CUSTOM_PROGRAM.get_or_init(|| name.to_string_lossy().into_owned());

@@ -7,9 +7,9 @@ use std::slice::from_ref;
 use std::sync::Arc;
 
 use hadr_core::model::Registry;
+use hadr_integrations::oversized_quorums;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Document, Override, Reading, Request, Scenario, Vocabulary};
-use hadr_systems::oversized_quorums;
 
 use super::common::print_stderr;
 use super::run_args::RunSpecArgs;

@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use clap::Args;
 use hadr_core::model::Registry;
+use hadr_integrations::notes::Notes;
 use hadr_recovery::RecoveryModel;
 use hadr_report::fuzz::programs;
 use hadr_report::run_recovery::RunRecovery;
 use hadr_report::versions::Versions;
 use hadr_runner::{Watch, Watched};
 use hadr_scenario::Vocabulary;
-use hadr_systems::notes::Notes;
 
 use super::Outcome;
 use super::common::{Format, OutputArgs, warn_about_keys};

@@ -11,13 +11,13 @@ use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, r
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_integrations::notes::Notes;
 use hadr_report::command_line::CommandLine;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::{Override, Scenario, Vocabulary, serialize};
-use hadr_systems::notes::Notes;
 
 use super::campaign::{interrupt_flag, progress_bar};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};

@@ -8,12 +8,12 @@ use hadr_campaign::precision::Sample;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::{Assessed, Evaluator, Timelines, add_runs, assess_study};
 use hadr_core::model::Registry;
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_report::compare::notes::of_assessment;
 use hadr_report::compare::results::CompareResults;
 use hadr_runner::Record;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Vocabulary};
-use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::phrase;
 
 use super::availability::check_availability;

@@ -27,7 +27,8 @@ impl Driver<'_> {
         });
         let disasters = self.grid.disasters.iter();
         let scenarios = self.grid.scenarios.iter().flatten();
-        let limits = scenarios.flat_map(|scenario| hadr_systems::simplifications::limits(scenario));
+        let limits =
+            scenarios.flat_map(|scenario| hadr_integrations::simplifications::limits(scenario));
         Ok(PageInputs {
             designs: checked.collect::<Result<_, _>>()?,
             links: designs.map(|design| replication_links(&design.scenario)).collect(),
@@ -75,7 +76,7 @@ fn check_design(design: &LoadedDesign, vocabulary: &Vocabulary) -> Result<CheckR
         )));
     };
     let design = hadr_check::Design { scenario, said, words: vocabulary, origin: Origin::Scenario };
-    let mut report = hadr_systems::check(&design);
+    let mut report = hadr_integrations::check(&design);
     for span in report.findings.iter_mut().filter_map(|finding| finding.at.as_mut()) {
         // A stored copy has one line, so it does not show where the user wrote a setting.
         if Disk.is_resolved(&span.file) {

@@ -6,9 +6,9 @@ use std::path::Path;
 use hadr_fuzz::accepted::Accepted;
 use hadr_fuzz::cause::Cause;
 use hadr_fuzz::share::Share;
+use hadr_integrations::known_bugs;
 use hadr_runner::{Mechanism, is_known_property};
 use hadr_scenario::FileReader;
-use hadr_systems::known_bugs;
 use serde::Deserialize;
 use toml::Spanned;
 

@@ -20,13 +20,13 @@ use hadr_fuzz::neighbours::NeighbourReport;
 use hadr_fuzz::shrink::Case;
 use hadr_fuzz::triage::Triage;
 use hadr_fuzz::{AbortedRun, Depth, FailingRun, FuzzReport, Search};
+use hadr_integrations::known_bugs;
+use hadr_integrations::simplifications::scripts;
 use hadr_oracle::sometimes::HEALED;
 use hadr_report::fuzz::causes::Acceptance;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::{DataDamage, Override, Scenario, Vocabulary};
-use hadr_systems::known_bugs;
-use hadr_systems::simplifications::scripts;
 
 use super::runbook::{has_untested_step, is_in_every_run};
 use super::{accepted, external};

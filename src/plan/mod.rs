@@ -13,6 +13,7 @@ use hadr_assess::{DEFAULT_RUNS, production};
 use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::{Confidence, Targets};
 use hadr_core::model::Registry;
+use hadr_integrations::notes::{Note, NoteKind};
 use hadr_plan::estate::Estate;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::production::Judgement;
@@ -21,7 +22,6 @@ use hadr_plan::{DesignKind, Environment, OnInterim, PlanError, Sampling};
 use hadr_report::command_line::CommandLine;
 use hadr_report::plan::{JSON_FILE, Report};
 use hadr_runner::run_cache::RunCache;
-use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::Language;
 
 use self::inputs::{EXAMPLE_NAME, read_estate, read_file};

@@ -1,7 +1,7 @@
 //! The page of `hadr assess`, in both languages.
 
-use hadr_systems::chinese;
-use hadr_systems::tuning::tunings;
+use hadr_integrations::chinese;
+use hadr_integrations::tuning::tunings;
 use serde_json::Value;
 
 use crate::advice::list;
@@ -11,7 +11,8 @@ use crate::page_checks::{Tab, assert_none, english, keyboard_faults, phone_fault
 use crate::tidy::files;
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data");
-const CONSTANTS: &str = include_str!("../../crates/analysis/systems/src/chinese/constants.toml");
+const CONSTANTS: &str =
+    include_str!("../../crates/analysis/integrations/src/chinese/constants.toml");
 
 /// Returns the page and the JSON.
 fn page(arguments: &str, language: &str, status: i32) -> (String, Value) {
@@ -140,10 +141,11 @@ fn page_names_the_main_gain_and_calls_no_lucky_run_typical() {
 
 #[test]
 fn names_and_advice_of_every_system_have_a_chinese_form() {
-    let failures = hadr_systems::rows(|system| system.failures).map(|failure| failure.name);
+    let failures = hadr_integrations::rows(|system| system.failures).map(|failure| failure.name);
     let advice = tunings().flat_map(|tuning| [tuning.effect, tuning.caution]);
-    let orders = hadr_systems::rows(|system| system.restarts).map(|daemons| daemons.order);
-    let limits = hadr_systems::ranked(|system| system.limits).copied().flatten().map(|it| it.1);
+    let orders = hadr_integrations::rows(|system| system.restarts).map(|daemons| daemons.order);
+    let limits =
+        hadr_integrations::ranked(|system| system.limits).copied().flatten().map(|it| it.1);
     let sources = files(&["crates/analysis"], "rs");
     let gaps = sources.iter().flat_map(|source| source.text.split(".because(\"").skip(1));
     let gaps = gaps.filter_map(|rest| rest.split('"').next());

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use hadr_check::{Design, Finding, Origin, Severity};
 use hadr_core::model::Registry;
 use hadr_import::Imported;
+use hadr_integrations::check;
+use hadr_integrations::hadoop::{Files as Paths, import};
 use hadr_scenario::Vocabulary;
-use hadr_systems::check;
-use hadr_systems::hadoop::{Files as Paths, import};
 
 use crate::field;
 use crate::scenario::Files;

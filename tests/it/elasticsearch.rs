@@ -2,9 +2,9 @@
 
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
+use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
-use hadr_systems::IMPORTERS;
 
 use crate::kafka::{Text, compare_with_measurements, violated};
 use crate::test_support::Case;

@@ -9,10 +9,10 @@ use hadr_check::{CheckReport, Design, Family, Finding, Origin, Rule, Severity};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_import::{Draft, FileFlag, Imported, Importer, Inputs, import_with};
+use hadr_integrations::{IMPORTERS, check_families, check_with};
 use hadr_runner::{Session, Watch};
 use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::{Diagnostic, Document, Scenario, Vocabulary, load};
-use hadr_systems::{IMPORTERS, check_families, check_with};
 
 use crate::examples::my_controller::MINE;
 use crate::scenario::Files;

@@ -11,10 +11,10 @@ use std::sync::Arc;
 use hadr_check::{CheckReport, Design, Finding, Origin};
 use hadr_core::model::Registry;
 use hadr_import::Imported;
+use hadr_integrations::check;
+use hadr_integrations::hadoop::{Files as Paths, import};
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::{Document, Loaded, Scenario, Vocabulary, load};
-use hadr_systems::check;
-use hadr_systems::hadoop::{Files as Paths, import};
 
 use crate::cases::Disk;
 use crate::scenario::Files;

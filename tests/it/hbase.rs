@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
+use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
 use hadr_runner::record::Rto;
 use hadr_scenario::Vocabulary;
-use hadr_systems::IMPORTERS;
 
 use crate::test_support::Case;
 

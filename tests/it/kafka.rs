@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
+use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
 use hadr_scenario::{FileReader, Vocabulary};
-use hadr_systems::IMPORTERS;
 
 use crate::test_support::Case;
 

@@ -298,7 +298,7 @@ fn queries_that_outlive_their_namenode_meet_no_rto() {
 fn has_limit(design: &str, sets: &[&str], phrase: &str) -> bool {
     let builder = Simulation::builder(&format!("builtin/{design}.toml"));
     let simulation = sets.iter().fold(builder, |builder, set| builder.set(set)).load().unwrap();
-    let limits = hadr_systems::simplifications::limits(simulation.scenario());
+    let limits = hadr_integrations::simplifications::limits(simulation.scenario());
     limits.iter().any(|possible| possible.limit.reason.contains(phrase))
 }
 
@@ -499,7 +499,7 @@ fn few_builtin_disasters_meet_a_limit() {
     };
     let mut found = BTreeMap::<_, BTreeSet<_>>::new();
     let mut add = |name: &str, scenario: &Scenario| {
-        for possible in hadr_systems::simplifications::limits(scenario) {
+        for possible in hadr_integrations::simplifications::limits(scenario) {
             // Most losses of a host have this one, and it leaves the usual RTO alone.
             if possible.limit.measure == Understated::FullRecovery {
                 continue;

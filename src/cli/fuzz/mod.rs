@@ -18,11 +18,11 @@ use hadr_fuzz::batch::BatchSummary;
 use hadr_fuzz::cause::CauseGroup;
 use hadr_fuzz::neighbours::NeighbourReport;
 use hadr_fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
+use hadr_integrations::notes::Notes;
 use hadr_report::command_line::{CommandLine, replay_command};
 use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
-use hadr_systems::notes::Notes;
 
 use self::results::Results;
 use super::campaign::interrupt_flag;
@@ -412,7 +412,8 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             "note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them",
         );
     }
-    for warning in hadr_systems::simplifications::scripts::fuzzing_warnings(&target.read(&[])?) {
+    for warning in hadr_integrations::simplifications::scripts::fuzzing_warnings(&target.read(&[])?)
+    {
         print_stderr(&format!("warning: {warning}"));
     }
     target.check_identities(args.seed)?;

@@ -5,6 +5,7 @@ use hadr_faults::Kind;
 use hadr_fuzz::accepted::Accepted;
 use hadr_fuzz::cause::CauseGroup;
 use hadr_fuzz::{FailingRun, FuzzReport};
+use hadr_integrations::notes::Notes;
 use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;
@@ -12,7 +13,6 @@ use hadr_report::fuzz::{causes, programs};
 use hadr_report::hypothetical::label_results;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_scenario::Scenario;
-use hadr_systems::notes::Notes;
 use hadr_text::{hanging, plural};
 
 use super::FuzzArgs;

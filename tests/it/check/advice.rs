@@ -2,9 +2,9 @@
 
 use hadr_check::{Design, Finding};
 use hadr_core::model::Registry;
+use hadr_integrations::check;
+use hadr_integrations::tuning::tunings;
 use hadr_scenario::Vocabulary;
-use hadr_systems::check;
-use hadr_systems::tuning::tunings;
 
 use super::cases::{CASES, UNSIMULATED};
 use super::reader;

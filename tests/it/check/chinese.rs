@@ -1,6 +1,6 @@
 //! Every rule and every safe order has a Chinese form, which keeps the settings and the commands.
 
-use hadr_systems::{check_families, chinese, procedures};
+use hadr_integrations::{check_families, chinese, procedures};
 
 use super::advice::findings;
 
@@ -19,7 +19,7 @@ fn every_rule_has_a_chinese_form() {
     let lacking = Vec::from_iter(lacking.map(|rule| rule.id));
     assert!(
         lacking.is_empty(),
-        "add {lacking:?} to crates/analysis/systems/src/chinese/rules.toml"
+        "add {lacking:?} to crates/analysis/integrations/src/chinese/rules.toml"
     );
 }
 

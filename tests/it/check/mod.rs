@@ -15,9 +15,9 @@ use hadr_campaign::pool::Pool;
 use hadr_check::{Design, Finding, Origin};
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
+use hadr_integrations::{IMPORTERS, check, check_families};
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::{Document, Loaded, Override, RawSetting, Scenario, Vocabulary, load};
-use hadr_systems::{IMPORTERS, check, check_families};
 
 use crate::cases::Disk;
 use crate::choices::Choices;

@@ -27,8 +27,8 @@ use std::sync::LazyLock;
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
 use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, Inventory, import_paths};
+use hadr_integrations::IMPORTERS;
 use hadr_scenario::Vocabulary;
-use hadr_systems::IMPORTERS;
 
 use crate::cli::Folder;
 use crate::scenario::Files;

@@ -130,7 +130,7 @@ fn each_host_is_in_the_input_or_assumed() {
         for process in topology.processes.iter().filter(|process| process.load.is_none()) {
             let host = &topology.hosts[process.host].name;
             // The scenario adds tools such as sshd beside the servers, or on a client's host.
-            let is_tool = hadr_systems::role(&process.role).is_none();
+            let is_tool = hadr_integrations::role(&process.role).is_none();
             require(is_tool || servers.iter().any(|it| it.host == *host), || host.clone())?;
         }
         // An archive's entries cannot be searched here.

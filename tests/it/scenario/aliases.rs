@@ -1,6 +1,7 @@
 //! Old and new names are interchangeable in input, and output uses the new ones.
 
 use hadr_core::model::Registry;
+use hadr_integrations::hadoop;
 use hadr_migrate::aliases::ALIASES;
 use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::definition::format::KINDS;
@@ -8,7 +9,6 @@ use hadr_scenario::definition::schema::schema;
 use hadr_scenario::reader::bounds::MEASURES;
 use hadr_scenario::syntax::overlay::overlay;
 use hadr_scenario::{Diagnostic, Document, Override, Scenario, Vocabulary, load, serialize};
-use hadr_systems::hadoop;
 use serde_json::{Value, json};
 
 use super::Files;

@@ -8,8 +8,8 @@ use hadr_hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_TAIL_EDITS_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD,
 };
 use hadr_import::Imported;
+use hadr_integrations::hadoop::{Files as Paths, import};
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
-use hadr_systems::hadoop::{Files as Paths, import};
 use proptest::prelude::*;
 
 use super::{Files, test_vocabulary};

@@ -11,9 +11,9 @@ use hadr_core::history::Role;
 use hadr_core::model::Registry;
 use hadr_faults::Group;
 use hadr_import::Imported;
+use hadr_integrations::check;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Scenario, Vocabulary, load};
-use hadr_systems::check;
 
 use super::import::{import_files, load_imported, pair_and, two_pairs_and};
 use super::{Files, import_stack};

@@ -6,11 +6,11 @@ use hadr_check::{Design, Origin};
 use hadr_core::model::Registry;
 use hadr_impala::keys::MAX_MISSED_HEARTBEATS;
 use hadr_import::Imported;
+use hadr_integrations::check;
+use hadr_integrations::hadoop::{Files as Paths, import};
 use hadr_rdbms::keys::INSTANCE_POLL;
 use hadr_rdbms::postgres_keys::{SYNCHRONOUS_COMMIT, patroni};
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
-use hadr_systems::check;
-use hadr_systems::hadoop::{Files as Paths, import};
 use proptest::prelude::*;
 
 use super::Files;

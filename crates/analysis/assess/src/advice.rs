@@ -9,9 +9,9 @@ use std::ops::Range;
 
 use hadr_campaign::assessment::Targets;
 use hadr_check::{CheckReport, Severity};
+use hadr_integrations::graph::Impact;
+use hadr_integrations::sole_servers;
 use hadr_recovery::{FigureKind, Seconds};
-use hadr_systems::graph::Impact;
-use hadr_systems::sole_servers;
 use hadr_text::Phrase;
 
 use super::causes::{MissingSpare, causes, missing_spare};

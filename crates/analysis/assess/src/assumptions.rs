@@ -1,8 +1,8 @@
 //! Lists what the figures of an assessment assume.
 
+use hadr_integrations::integration::Workers;
+use hadr_integrations::notes::{Note, NoteKind};
 use hadr_scenario::Scenario;
-use hadr_systems::integration::Workers;
-use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::{Phrase, phrase};
 
 use crate::cluster::{Cluster, count};
@@ -32,7 +32,7 @@ pub(crate) fn of(cluster: &Cluster<'_>, simulated: &Scenario) -> Vec<Note> {
             "挂起的 etcd 成员会被存活探针重启，{seconds} 秒后恢复",
         ))
     }));
-    let of_systems = hadr_systems::ranked(|system| system.assumptions);
+    let of_systems = hadr_integrations::ranked(|system| system.assumptions);
     notes.extend(of_systems.flat_map(|find| find(&design)).map(major));
 
     if !scenario.is_architecture() {

@@ -4,10 +4,10 @@
 use std::cmp::Reverse;
 
 use hadr_check::{CheckReport, Design, Procedure};
+use hadr_integrations::causes::Harm::{self, Any, Loss, Outage};
+use hadr_integrations::graph::role_label;
+use hadr_integrations::procedures::adding_spares;
 use hadr_recovery::FailureClass;
-use hadr_systems::causes::Harm::{self, Any, Loss, Outage};
-use hadr_systems::graph::role_label;
-use hadr_systems::procedures::adding_spares;
 
 use super::failures::StandardFailure;
 use super::outcome::Outcome;
@@ -23,7 +23,7 @@ fn longest_outages(failures: &[&StandardFailure], outcomes: &[Outcome]) -> Vec<u
 }
 
 fn explanations(outcome: &Outcome, harm: Harm, risks: &CheckReport) -> Vec<&'static str> {
-    let causes = hadr_systems::sorted_rows(|system| system.causes, |cause| cause.rank);
+    let causes = hadr_integrations::sorted_rows(|system| system.causes, |cause| cause.rank);
     let fitting = causes.into_iter().filter(|cause| {
         [harm, Any].contains(&cause.harm)
             && outcome.roles_hit.contains(cause.role)
@@ -44,7 +44,7 @@ pub(crate) fn causes(
     let outages = outages.flat_map(|at| explanations(&outcomes[at], Outage, risks));
     let losses = outcomes.iter().filter(|it| it.loses_data() || !it.lossy_services.is_empty());
     let losses = losses.flat_map(|outcome| explanations(outcome, Loss, risks));
-    let broken = hadr_systems::rows(|system| system.breaking_rules)
+    let broken = hadr_integrations::rows(|system| system.breaking_rules)
         .filter(|(_, service)| broken_services.iter().any(|broken| broken == service))
         .map(|(rule, _)| *rule);
     outages.chain(losses).chain(broken).collect()

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Design, Origin, Procedure};
 use hadr_core::engine::config::parse_duration;
+use hadr_integrations::chinese;
+use hadr_integrations::config_files::{ConfigFile, KeyOrigin};
+use hadr_integrations::tuning::{Pause, Tuning, tunings};
 use hadr_scenario::Override;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
-use hadr_systems::chinese;
-use hadr_systems::config_files::{ConfigFile, KeyOrigin};
-use hadr_systems::tuning::{Pause, Tuning, tunings};
 use hadr_text::Phrase;
 use serde::{Serialize, Serializer};
 

@@ -18,8 +18,10 @@ pub(crate) fn separate_clients(topology: &mut Topology) {
     let servers = topology.processes.iter().filter(|process| process.load.is_none());
     let server_hosts = BTreeSet::from_iter(servers.map(|server| server.host));
     // Only a site with a daemon of the dependency graph is made to fail.
-    let daemons =
-        topology.processes.iter().filter(|process| hadr_systems::role(&process.role).is_some());
+    let daemons = topology
+        .processes
+        .iter()
+        .filter(|process| hadr_integrations::role(&process.role).is_some());
     let failing_sites = BTreeSet::from_iter(daemons.map(|daemon| site_of(daemon.host)));
     // A client on a server's host cannot move without that server.
     let hosts = topology.processes.iter().map(|process| process.host);

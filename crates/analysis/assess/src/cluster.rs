@@ -5,10 +5,10 @@ use hadr_check::{Design, Origin, Workload};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
+use hadr_integrations::graph::{DependencyGraph, Impact, Kind};
+use hadr_integrations::{dependencies, sole_servers};
 use hadr_runner::Watch;
 use hadr_scenario::{Override, RawSetting, Scenario, Vocabulary};
-use hadr_systems::graph::{DependencyGraph, Impact, Kind};
-use hadr_systems::{dependencies, sole_servers};
 
 use crate::client_placement::separate_clients;
 use crate::failures::StandardFailure;

@@ -1,11 +1,11 @@
 //! Takes from a user's cluster what a generated DR design can run with.
 
 use hadr_check::Design;
+use hadr_integrations::hdfs::nameservices::Nameservices;
 use hadr_plan::design::{Setting, System, Systems};
 use hadr_plan::estate::{Configuration, ExistingCluster};
 use hadr_scenario::Scenario;
 use hadr_scenario::redact::redact_setting;
-use hadr_systems::hdfs::nameservices::Nameservices;
 
 /// The sections whose settings are copied, and a role that reads each.
 const SECTIONS: [(&str, &str); 11] = [

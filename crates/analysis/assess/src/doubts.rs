@@ -8,8 +8,8 @@ use hadr_campaign::assessment::Targets;
 use hadr_check::{Design, Origin, Severity};
 use hadr_core::model::Registry;
 use hadr_import::inventory::Variation;
-use hadr_systems::check;
-use hadr_systems::graph::Impact;
+use hadr_integrations::check;
+use hadr_integrations::graph::Impact;
 use serde::Serialize;
 
 use crate::cluster::Cluster;

@@ -7,6 +7,7 @@ use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
 use hadr_campaign::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_core::engine::time::SimDuration;
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_plan::design::{
     BackupSchedule, DesignParams, Home, Operators, RecoveryInputs, Shape, Standby, StandbyKind,
     Systems, Timeouts,
@@ -16,7 +17,6 @@ use hadr_recovery::{FailureClass, RecoveryModel};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Request, Scenario};
-use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::phrase;
 use serde::Serialize;
 

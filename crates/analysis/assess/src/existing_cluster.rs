@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_check::Design;
 use hadr_import::{Basis, Coverage, REDACTED, host_and_port};
+use hadr_integrations::config_files::FILES;
 use hadr_plan::estate::{ExistingCluster, ExistingHost, is_safe_name};
 use hadr_scenario::reader::raw_settings::RawSetting;
-use hadr_systems::config_files::FILES;
 
 /// Each port, and the starts of the keys that may give it. A server's own key comes first.
 const PORT_KEYS: [(&str, &[&str]); 12] = [

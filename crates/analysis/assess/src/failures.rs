@@ -7,10 +7,10 @@ use std::sync::Arc;
 use hadr_check::{Design, Fault, Origin};
 use hadr_faults::Group;
 use hadr_import::Coverage;
+use hadr_integrations::LIVENESS_TIMEOUT;
+use hadr_integrations::failures::{Action, Failure, HANG, HOST, Victim};
+use hadr_integrations::graph::{Impact, Kind};
 use hadr_scenario::{Disaster, Document, FileReader, Request, Scenario, Vocabulary};
-use hadr_systems::LIVENESS_TIMEOUT;
-use hadr_systems::failures::{Action, Failure, HANG, HOST, Victim};
-use hadr_systems::graph::{Impact, Kind};
 use toml_edit::DocumentMut;
 
 use super::cluster::count;
@@ -98,7 +98,7 @@ fn unsampled_hosts<'a>(
     impacts: &'a [Impact],
 ) -> Vec<&'a Impact> {
     let hosts = || impacts.iter().filter(|impact| impact.kind == Kind::Host);
-    let standard = hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank);
+    let standard = hadr_integrations::sorted_rows(|system| system.failures, |failure| failure.rank);
     let is_sampled = |point: &Impact| {
         let losses =
             standard.iter().filter(|it| it.action == HOST && point.roles.contains(it.role));
@@ -123,7 +123,8 @@ pub(crate) fn applicable(
 ) -> Result<Vec<StandardFailure>, Error> {
     let vocabulary = design.words;
     let mut failures = Vec::new();
-    for failure in hadr_systems::sorted_rows(|system| system.failures, |failure| failure.rank) {
+    for failure in hadr_integrations::sorted_rows(|system| system.failures, |failure| failure.rank)
+    {
         let Failure { name, role, action, .. } = *failure;
         let assumed =
             coverage.assumed.iter().find(|it| it.role == role && it.hosts.len() == it.total);

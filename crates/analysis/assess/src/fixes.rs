@@ -2,14 +2,14 @@
 
 use hadr_check::overrides::{as_config, is_in};
 use hadr_check::{Design, Finding, Reproduction, Severity};
+use hadr_integrations::config_files::FILES;
+use hadr_integrations::kafka::{KAFKA_SERVER, advised_factor};
+use hadr_integrations::sole_servers;
+use hadr_integrations::tuning::tunings;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::{Override, RawSetting};
-use hadr_systems::config_files::FILES;
-use hadr_systems::kafka::{KAFKA_SERVER, advised_factor};
-use hadr_systems::sole_servers;
-use hadr_systems::tuning::tunings;
 
 use super::changes::{Change, Edit, edit};
 
@@ -44,7 +44,7 @@ pub(crate) fn fix(design: &Design<'_>, finding: &Finding, is_cause: bool) -> Opt
     let is_tuned = |edit: &Edit| {
         tunings().flat_map(|tuning| tuning.keys).any(|(key, ..)| edit.key.contains(key))
     };
-    let title = hadr_systems::chinese::title(finding.rule);
+    let title = hadr_integrations::chinese::title(finding.rule);
     let effect = hadr_text::phrase!("fixes the risk that {title}", "消除风险“{title}”", title);
     let fixes = is_urgent.then_some(finding.rule.id);
     let is_useful = edits.iter().any(|edit| is_urgent || !is_tuned(edit));

@@ -1,7 +1,7 @@
 //! Writes the suggested changes in the syntax of each configuration file.
 
 use hadr_import::PathImport;
-use hadr_systems::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
+use hadr_integrations::config_files::{ConfigFile, FILES, SCENARIO, Syntax};
 use hadr_text::{Language, Phrase, paragraph, phrase};
 use quick_xml::escape::escape;
 use toml_edit::{Key, Value};

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use hadr_check::cut_sets::Cut;
 use hadr_check::{CheckReport, Design, Goal, Origin};
+use hadr_integrations::dependencies;
+use hadr_integrations::graph::Kind;
 use hadr_scenario::{Diagnostic, Scenario};
-use hadr_systems::dependencies;
-use hadr_systems::graph::Kind;
 
 use crate::inspection::Source;
 

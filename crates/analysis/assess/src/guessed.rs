@@ -6,8 +6,8 @@ use hadr_check::{Design, Origin};
 use hadr_import::Paste;
 use hadr_import::formats::options::parse_bool;
 use hadr_import::inventory::{Basis, FILE_NAME, SimulatedServer, Variation};
+use hadr_integrations::kafka::is_assumed_factor;
 use hadr_scenario::Override;
-use hadr_systems::kafka::is_assumed_factor;
 
 use crate::cluster::count;
 use crate::doubts::{Difference, Doubt, Remedy};

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 
 use hadr_check::{CheckReport, Design, Finding, Origin, Severity, count_mistakes};
 use hadr_import::{CheckedCopy, Coverage, Paste, PathImport, copies, import_pasted, prefer_copy};
+use hadr_integrations::kafka::DEFAULT_SINGLE_REPLICA;
+use hadr_integrations::{IMPORTERS, check};
 use hadr_scenario::{
     Diagnostic, Document, FileReader, Loaded, Override, RawSetting, Request, Scenario, Vocabulary,
 };
-use hadr_systems::kafka::DEFAULT_SINGLE_REPLICA;
-use hadr_systems::{IMPORTERS, check};
 
 use crate::cluster::count;
 

@@ -46,9 +46,9 @@ use hadr_campaign::assessment::Targets;
 use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
 use hadr_check::{CheckReport, Rule, Severity};
+use hadr_integrations::graph::{DependencyGraph, Impact, Kind};
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_scenario::{Diagnostic, Scenario};
-use hadr_systems::graph::{DependencyGraph, Impact, Kind};
-use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::{Phrase, phrase};
 
 use self::advice::Advice;
@@ -223,7 +223,7 @@ pub fn assess<'a>(
 }
 
 fn omission(risk: &Rule) -> Phrase {
-    let title = hadr_systems::chinese::title(risk);
+    let title = hadr_integrations::chinese::title(risk);
     phrase!(
         "the results omit the critical risk that {title}",
         "本结果未计入一项严重风险：{title}",
@@ -247,7 +247,7 @@ impl ClusterAssessment<'_> {
         // A database alone is probed through a Metastore that the user does not have.
         let servers = self.inspection.source.coverage().inventory.servers;
         let lacks_hive = servers.iter().any(|it| it.role == "metastore" && it.stand_in.is_some());
-        let mut owners = hadr_systems::rows(|system| system.service_owners);
+        let mut owners = hadr_integrations::rows(|system| system.service_owners);
         match owners.find(|(start, _)| service.starts_with(start)) {
             Some(("hms-", _)) if lacks_hive => "the database",
             Some((_, name)) => name,

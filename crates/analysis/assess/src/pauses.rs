@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use hadr_campaign::Batch;
+use hadr_integrations::failures::{Action, Victim};
+use hadr_integrations::tuning::Pause;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
-use hadr_systems::failures::{Action, Victim};
-use hadr_systems::tuning::Pause;
 use serde::Serialize;
 
 use super::changes::Change;

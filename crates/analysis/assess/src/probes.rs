@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hadr_check::overrides::is_in;
 use hadr_check::{Clients, Workload};
-use hadr_systems::integration::Probe;
+use hadr_integrations::integration::Probe;
 
 use crate::inspection::Inspection;
 
@@ -21,8 +21,8 @@ pub(crate) fn workload(inspection: &Inspection, broken_services: &[String]) -> O
     let mut probes = BTreeMap::new();
     for client in &scenario.topology.processes {
         let Some(load) = client.load else { continue };
-        let Some(own) = hadr_systems::service(&scenario.loads[load].service) else { continue };
-        let companion = own.companion.and_then(hadr_systems::service);
+        let Some(own) = hadr_integrations::service(&scenario.loads[load].service) else { continue };
+        let companion = own.companion.and_then(hadr_integrations::service);
         let group = client.group.as_deref();
 
         for service in [own].into_iter().chain(companion).filter(|service| !is_broken(service.name))

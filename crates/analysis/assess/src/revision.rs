@@ -80,9 +80,9 @@ fn takes_effect(edit: &Edit, old: &Inspection, new: &Inspection) -> bool {
 mod tests {
     use hadr_core::model::Registry;
     use hadr_import::{FolderReader, Inputs, import_paths};
+    use hadr_integrations::IMPORTERS;
+    use hadr_integrations::config_files::{FILES, SCENARIO};
     use hadr_scenario::{FileReader, Vocabulary};
-    use hadr_systems::IMPORTERS;
-    use hadr_systems::config_files::{FILES, SCENARIO};
 
     use super::*;
     use crate::changes::{candidates, edit};

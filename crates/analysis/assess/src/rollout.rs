@@ -1,9 +1,9 @@
 //! Lists the restarts that changes need, and the existing state that they do not change.
 
 use hadr_check::{Design, Origin};
-use hadr_systems::chinese;
-use hadr_systems::config_files::ConfigFile;
-use hadr_systems::rollout::{Daemons, Keys};
+use hadr_integrations::chinese;
+use hadr_integrations::config_files::ConfigFile;
+use hadr_integrations::rollout::{Daemons, Keys};
 use hadr_text::{Phrase, phrase};
 use serde::Serialize;
 
@@ -54,7 +54,7 @@ impl Rollout {
         let is_edited = |keys: &Keys| edits().any(|edit| matches(edit, keys));
 
         let mut rollout = Rollout::default();
-        for row in hadr_systems::sorted_rows(|system| system.restarts, |row| row.rank) {
+        for row in hadr_integrations::sorted_rows(|system| system.restarts, |row| row.rank) {
             let Daemons { role, name: daemons, order, reads, .. } = *row;
             let order = match design.of_role(role).count() {
                 0 => continue,
@@ -66,11 +66,11 @@ impl Rollout {
                 rollout.restarts.push(Restart::new(daemons, order));
             }
         }
-        if hadr_systems::rows(|system| system.client_keys).any(is_edited) {
+        if hadr_integrations::rows(|system| system.client_keys).any(is_edited) {
             let order = "every application that uses these files";
             rollout.restarts.push(Restart::new(CLIENTS_NAME, order));
         }
-        let limits = hadr_systems::ranked(|system| system.limits).copied().flatten();
+        let limits = hadr_integrations::ranked(|system| system.limits).copied().flatten();
         let limits = limits.filter(|(keys, _)| is_edited(keys));
         rollout.limits.extend(limits.map(|&((file, _), text)| Limit { file, text }));
         rollout.limits.dedup();

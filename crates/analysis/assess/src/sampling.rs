@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_integrations::integration::Workers;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Topology;
-use hadr_systems::integration::Workers;
 
 /// The workers of one role, group and site that are simulated.
 const WORKERS_MAX: usize = 9;
 
 pub(crate) fn worker_roles() -> impl Iterator<Item = &'static Workers> {
-    hadr_systems::ranked(|system| system.workers)
+    hadr_integrations::ranked(|system| system.workers)
 }
 
 /// Removes the workers that are not in the sample.

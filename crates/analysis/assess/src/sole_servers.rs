@@ -9,10 +9,10 @@ use hadr_campaign::Case;
 use hadr_check::{Design, SoleServer};
 use hadr_faults::Kind;
 use hadr_import::Imported;
+use hadr_integrations::sole_servers;
 use hadr_recovery::Figure;
 use hadr_scenario::Diagnostic;
 use hadr_scenario::model::NAMED_ALONE_KEY;
-use hadr_systems::sole_servers;
 use toml_edit::{Item, Table};
 
 use crate::failures::StandardFailure;

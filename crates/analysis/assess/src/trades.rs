@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
 use hadr_check::{Rule, Severity};
-use hadr_systems::chinese;
+use hadr_integrations::chinese;
 use hadr_text::{Phrase, phrase};
 
 use super::failures::StandardFailure;

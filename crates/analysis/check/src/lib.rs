@@ -2,7 +2,7 @@
 //!
 //! A [`Family`] of rules inspects a design and produces findings. Most findings have a reproduction
 //! scenario, which is run on request. The rules themselves are in each system's folder of
-//! `hadr_systems`.
+//! `hadr_integrations`.
 
 pub mod cut_sets;
 pub mod design;

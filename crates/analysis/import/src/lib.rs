@@ -4,7 +4,7 @@
 //! ZooKeeper's `QuorumPeerConfig`.
 //!
 //! A system adds its files by defining an [`Importer`], which is passed to [`import_with`]. Those
-//! of the built-in systems are in `hadr-systems`.
+//! of the built-in systems are in `hadr-integrations`.
 //!
 //! | Module | Job |
 //! |---|---|

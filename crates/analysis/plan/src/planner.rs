@@ -2,8 +2,8 @@
 
 use hadr_campaign::BATCH;
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_recovery::FailureClass;
-use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::phrase;
 
 use crate::choice::{Candidate, Choice};

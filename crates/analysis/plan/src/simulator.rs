@@ -10,10 +10,10 @@ use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Case, CellFigures, CellRuns, Evaluator};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
+use hadr_integrations::fault_coverage::pessimistic_warnings;
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_recovery::RecoveryModel;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
-use hadr_systems::fault_coverage::pessimistic_warnings;
-use hadr_systems::notes::{Note, NoteKind, Notes};
 
 use crate::Disaster;
 use crate::arithmetic::{COPY_INTERVALS, Variant};

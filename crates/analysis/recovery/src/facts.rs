@@ -1,6 +1,6 @@
 //! What the recovery arithmetic, the cost and the site diagram know about each built-in system.
 //!
-//! The descriptors in `hadr-systems` supply these facts at link time. Where several systems appear
+//! The descriptors in `hadr-integrations` supply these facts at link time. Where several systems appear
 //! in one list, a rank gives their order.
 
 use hadr_scenario::Scenario;

@@ -2,12 +2,12 @@
 
 use std::fmt::Write;
 
+use hadr_integrations::notes::{Note, NoteKind, Notes};
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{
     ApplicationPlan, Assumptions, DisasterResult, Limit, Outcome, PhaseKind, Plan, SiteRole,
 };
 use hadr_recovery::{FailureClass, Figure};
-use hadr_systems::notes::{Note, NoteKind, Notes};
 use hadr_text::{exact, rounded};
 
 use crate::build::{Build, Procedure, folder};

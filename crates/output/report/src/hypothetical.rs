@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
+use hadr_integrations::notes::{HYPOTHETICAL_NOTE, NoteKind, Notes};
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
-use hadr_systems::notes::{HYPOTHETICAL_NOTE, NoteKind, Notes};
 
 use super::ci::TestResult;
 use super::format::paint::{Ink, Paint};

@@ -22,8 +22,8 @@ use std::sync::LazyLock;
 use hadr_check::{CheckReport, Design, Origin};
 use hadr_core::model::Registry;
 use hadr_import::{FolderReader, Inputs, PathImport, import_paths};
+use hadr_integrations::{IMPORTERS, check};
 use hadr_scenario::Vocabulary;
-use hadr_systems::{IMPORTERS, check};
 
 use super::Files;
 

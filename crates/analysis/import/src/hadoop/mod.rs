@@ -1,6 +1,6 @@
 //! What discovery, the inventory and the conversion know about the Hadoop core.
 //!
-//! Its importer is in `hadr-systems`, like all others.
+//! Its importer is in `hadr-integrations`, like all others.
 
 pub mod conf_page;
 pub(crate) mod conversion;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use hadr_integrations::notes::{Note, NoteKind};
 use hadr_plan::PlanError;
 use hadr_plan::outcome::Plan;
-use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::phrase;
 
 use super::topics::check_mirrored;

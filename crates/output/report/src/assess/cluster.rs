@@ -1,8 +1,8 @@
 //! The page's section on the cluster: its servers, its diagrams and its single points of failure.
 
 use hadr_assess::ClusterAssessment;
-use hadr_systems::chinese;
-use hadr_systems::graph::{Impact, Kind, role_label};
+use hadr_integrations::chinese;
+use hadr_integrations::graph::{Impact, Kind, role_label};
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_assess::ClusterAssessment;
-use hadr_systems::chinese;
-use hadr_systems::graph::{DependencyGraph, Kind};
+use hadr_integrations::chinese;
+use hadr_integrations::graph::{DependencyGraph, Kind};
 use hadr_text::Phrase;
 use petgraph::graph::NodeIndex;
 use serde_json::{Value, json};

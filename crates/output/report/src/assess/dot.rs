@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
-use hadr_systems::graph::Kind;
+use hadr_integrations::graph::Kind;
 use petgraph::dot::{Config, Dot, RankDir};
 
 /// Arrows point to dependencies. A node whose loss stops a service is red.

@@ -3,8 +3,8 @@
 use hadr_assess::dr::DrStudy;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, Miss};
+use hadr_integrations::chinese;
 use hadr_recovery::{FailureClass, Figure};
-use hadr_systems::chinese;
 use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 

@@ -7,8 +7,8 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
 use hadr_check::{Severity, count_mistakes};
 use hadr_import::Bearing;
+use hadr_integrations::chinese;
 use hadr_recovery::FailureClass;
-use hadr_systems::chinese;
 use hadr_text::{Phrase, phrase};
 
 use super::leftovers;

@@ -3,7 +3,7 @@
 use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::urgency;
 use hadr_check::{Finding, Procedure};
-use hadr_systems::chinese;
+use hadr_integrations::chinese;
 use hadr_text::{Phrase, phrase};
 use serde::Serialize;
 

@@ -2,8 +2,8 @@
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
+use hadr_integrations::chinese;
 use hadr_recovery::{FailureClass, Figure, FigureKind, LabelledPhase, Seconds};
-use hadr_systems::chinese;
 use hadr_text::{Language, Phrase, phrase};
 
 use crate::compare::figures;
@@ -53,7 +53,7 @@ pub(super) fn role(label: &str) -> Phrase {
 pub(super) fn service(name: &str) -> Phrase {
     match name.contains(' ') {
         true => chinese::name(name),
-        false => hadr_systems::service_label(name),
+        false => hadr_integrations::service_label(name),
     }
 }
 

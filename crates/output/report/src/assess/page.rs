@@ -4,7 +4,7 @@ use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::Change;
 use hadr_assess::pauses::PauseCost;
 use hadr_check::{Mistake, Procedure, Severity, mistakes};
-use hadr_systems::chinese;
+use hadr_integrations::chinese;
 use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 

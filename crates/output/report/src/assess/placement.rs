@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_assess::ClusterAssessment;
-use hadr_systems::graph::{Kind, role_label};
+use hadr_integrations::graph::{Kind, role_label};
 
 pub(super) struct RackView<'a> {
     pub(super) site: &'a str,

@@ -3,8 +3,8 @@
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::Grade;
+use hadr_integrations::chinese;
 use hadr_recovery::FigureKind;
-use hadr_systems::chinese;
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 

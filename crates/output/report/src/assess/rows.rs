@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
+use hadr_integrations::chinese;
+use hadr_integrations::graph::{Kind, role_label};
 use hadr_recovery::{Figure, FigureKind};
-use hadr_systems::chinese;
-use hadr_systems::graph::{Kind, role_label};
 use hadr_text::{Phrase, phrase};
 
 use super::names::{figure, time};

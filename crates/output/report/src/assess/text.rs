@@ -8,8 +8,8 @@ use hadr_assess::changes::{Change, Edit, urgency};
 use hadr_assess::outcome::Outcome;
 use hadr_check::{Procedure, Severity, mistakes};
 use hadr_import::{Coverage, StandIn};
+use hadr_integrations::graph::role_label;
 use hadr_recovery::Figure;
-use hadr_systems::graph::role_label;
 use hadr_text::{Phrase, WIDTH, clipped, paragraph, plural, wrap};
 
 use super::rows::{Row, after, duration, known_rto, rows};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hadr_systems::graph::role_label;
+use hadr_integrations::graph::role_label;
 use hadr_text::{Phrase, phrase};
 
 use super::names::{self, some_own};

@@ -12,9 +12,9 @@ use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
 use hadr_check::{Finding, Mistake};
 use hadr_import::{Bearing, UnassessedService};
+use hadr_integrations::chinese;
+use hadr_integrations::graph::{Impact, Kind};
 use hadr_recovery::{Figure, FigureKind, Seconds};
-use hadr_systems::chinese;
-use hadr_systems::graph::{Impact, Kind};
 use hadr_text::{Phrase, phrase};
 
 use super::names::{self, some, some_named};
@@ -439,7 +439,7 @@ pub(super) fn gain(change: &Change) -> Option<Phrase> {
 
 /// Starts a sentence, unless with a key or a program whose name is in lower case.
 pub(super) fn capitalised(text: &str) -> String {
-    let mut programs = hadr_systems::rows(|system| system.lower_case_names);
+    let mut programs = hadr_integrations::rows(|system| system.lower_case_names);
     let first = text.split([' ', '\'']).next().unwrap_or_default();
     if first.contains(['.', '_']) || programs.any(|program| *program == first) {
         return text.to_string();

@@ -3,7 +3,7 @@
 use hadr_import::{
     AssumedServers, Basis, Bearing, Coverage, Fate, Guess, Inventory, Location, StandIn,
 };
-use hadr_systems::chinese;
+use hadr_integrations::chinese;
 use hadr_text::{Phrase, WIDTH, phrase, wrap};
 use serde_json::{Value, json};
 
@@ -36,7 +36,9 @@ pub(crate) fn undecided(coverage: &Coverage) -> impl Iterator<Item = String> {
 pub(crate) fn role_label(role: &'static str, stand_in: Option<StandIn>) -> &'static str {
     match stand_in {
         Some(StandIn::For(product)) => product,
-        Some(StandIn::Support) | None => hadr_systems::role(role).map_or(role, |role| role.label),
+        Some(StandIn::Support) | None => {
+            hadr_integrations::role(role).map_or(role, |role| role.label)
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use hadr_assess::doubts::{Difference, Doubt, Remedy};
 use hadr_import::inventory::FILE_NAME;
-use hadr_systems::chinese;
+use hadr_integrations::chinese;
 use hadr_text::{Phrase, phrase};
 
 use crate::assess::names::{self, some_named};

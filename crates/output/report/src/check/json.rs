@@ -5,8 +5,8 @@ use hadr_check::{
     CheckReport, Finding, Mistake, Observation, Proof, Rule, Severity, SourceSpan, count_mistakes,
     mistakes,
 };
+use hadr_integrations::{check_families, chinese};
 use hadr_scenario::Override;
-use hadr_systems::{check_families, chinese};
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 
@@ -60,7 +60,7 @@ fn finding(Mistake { finding, places }: &Mistake<'_>) -> Value {
             "advice": repro.fix_overrides().map(arguments),
         })),
         "proof": finding.proof.as_ref().map(proof),
-        "tried": hadr_systems::observed(finding.rule),
+        "tried": hadr_integrations::observed(finding.rule),
     })
 }
 

@@ -75,7 +75,7 @@ fn paragraph(
     if let Some(proof) = &finding.proof {
         text.push_str(&row("proof", &proof_text(finding, proof), Lines::Wrapped));
     }
-    if let Some(outcome) = hadr_systems::observed(finding.rule) {
+    if let Some(outcome) = hadr_integrations::observed(finding.rule) {
         text.push_str(&row("tested", &format!("On the real software: {outcome}."), Lines::Wrapped));
     }
     text
@@ -314,7 +314,7 @@ If these hosts fail            This stops working
 
     #[test]
     fn every_heading_fits_on_one_line() {
-        for rule in hadr_systems::check_families().flat_map(|family| family.rules) {
+        for rule in hadr_integrations::check_families().flat_map(|family| family.rules) {
             let heading = format!("{} ({})", rule.title, rule.id);
             assert!(INDENT + heading.len() <= WIDTH, "{heading}");
         }

@@ -1,7 +1,7 @@
 //! Lists what the headline RTO leaves out: degradation, partial outages and further interruptions.
 
 use hadr_campaign::assessment::{Assessment, Impact, ServiceFigures};
-use hadr_systems::service_label;
+use hadr_integrations::service_label;
 use hadr_text::{paragraph, plural};
 
 use super::answer::named_design;

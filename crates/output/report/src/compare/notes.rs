@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
+use hadr_integrations::notes::{Note, NoteKind};
 use hadr_measure::service_level::ServiceLevel;
 use hadr_recovery::Figure;
 use hadr_recovery::basis::{Basis, basis_of};
-use hadr_systems::notes::{Note, NoteKind};
 use hadr_text::{Phrase, phrase, plural};
 
 use super::figures::{figure, level};

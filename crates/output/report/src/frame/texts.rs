@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use hadr_systems::SERVICE_LABELS;
+use hadr_integrations::SERVICE_LABELS;
 use hadr_text::Language;
 use serde::Serialize;
 use serde_json::{Map, Value, json};

@@ -7,8 +7,8 @@ use hadr_fuzz::FailingRun;
 use hadr_fuzz::accepted::{Accepted, exceeded};
 use hadr_fuzz::cause::{Cause, CauseGroup, Causes};
 use hadr_fuzz::share::Share;
+use hadr_integrations::known_bugs;
 use hadr_scenario::serialize;
-use hadr_systems::known_bugs;
 use hadr_text::plural;
 use serde_json::{Value, json};
 

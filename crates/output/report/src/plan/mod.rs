@@ -15,8 +15,8 @@ mod wording;
 
 use hadr_core::model::Registry;
 use hadr_deploy::Build;
+use hadr_integrations::notes::Notes;
 use hadr_plan::outcome::{Outcome, Plan, Status};
-use hadr_systems::notes::Notes;
 use hadr_text::Language;
 use serde_json::{Value, json};
 

@@ -1,8 +1,8 @@
 //! The sentences about the production cluster that an estate's `config` describes.
 
+use hadr_integrations::chinese;
 use hadr_plan::outcome::Outcome;
 use hadr_plan::production::{Changes, Gap};
-use hadr_systems::chinese;
 
 use super::wording::Wording;
 use crate::check::coverage::role_label;

@@ -1,9 +1,9 @@
 //! Gives the runbook the phrases of the screen and the page.
 
+use hadr_integrations::notes::Note;
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{ApplicationPlan, Limit, Plan};
 use hadr_recovery::Figure;
-use hadr_systems::notes::Note;
 
 use super::wording::{PLAIN, number};
 use super::{Report, cautions, scenarios};

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use hadr_campaign::assessment::TargetVerdict;
+use hadr_integrations::notes::Notes;
 use hadr_plan::outcome::{
     ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status, Unfinished,
 };
 use hadr_recovery::{FailureClass, Figure, Seconds};
-use hadr_systems::notes::Notes;
 use hadr_text::{clipped, paragraph, plural, width, wrap};
 
 use super::wording::{PLAIN, number};

@@ -1,6 +1,7 @@
 //! Composes a plan's sentences from the text catalogue, for the screen, the files and the page.
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
+use hadr_integrations::chinese;
 use hadr_plan::design::Timeouts;
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
@@ -9,7 +10,6 @@ use hadr_plan::outcome::{
 };
 use hadr_plan::{Disaster, Protection};
 use hadr_recovery::{FailureClass, Figure, FigureKind, Seconds};
-use hadr_systems::chinese;
 use hadr_text::{Language, Phrase};
 use serde::Serialize;
 

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use hadr_runner::Record;
-use hadr_systems::notes::deliveries::{
+use hadr_integrations::notes::deliveries::{
     consumption_text, is_behind, is_worth_showing, lag_text, mishandled, severity,
 };
+use hadr_runner::Record;
 use hadr_text::Phrase;
 use serde_json::{Value, json};
 

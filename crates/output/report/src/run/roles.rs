@@ -42,7 +42,7 @@ pub(super) fn title(role: &str) -> String {
 /// The role of a process with a generated name, such as `nn2`.
 fn role_of(process: &str) -> Option<&'static RoleSpec> {
     let prefix = process.trim_end_matches(|it: char| it.is_ascii_digit());
-    let systems = hadr_systems::ALL.iter();
+    let systems = hadr_integrations::ALL.iter();
     let mut roles = systems.flat_map(|system| system.roles).flat_map(|roles| roles.iter());
     roles.find(|role| role.short == prefix && prefix != process)
 }

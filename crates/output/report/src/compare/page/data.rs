@@ -6,9 +6,9 @@ use hadr_campaign::summary::{CellSummary, Rpo, Step, Summary};
 use hadr_campaign::sweep::Axis;
 use hadr_check::{CheckReport, Severity};
 use hadr_core::engine::time::SimDuration;
+use hadr_integrations::chinese;
 use hadr_recovery::layout::{Layout, SiteSummary};
 use hadr_runner::record::{Record, TimelineLine, Weight};
-use hadr_systems::chinese;
 use serde_json::{Map, Value, json};
 
 use super::{Screened, Source};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_systems::SERVICE_LABELS;
+use hadr_integrations::SERVICE_LABELS;
 use hadr_text::Phrase;
 use serde_json::{Map, Value};
 

@@ -8,9 +8,9 @@ pub mod states;
 
 pub(crate) use data::{timeline_json, us};
 use hadr_core::model::Registry;
+use hadr_integrations::notes::Notes;
 use hadr_runner::snapshot::Snapshot;
 use hadr_runner::{Record, Trace};
-use hadr_systems::notes::Notes;
 use hadr_text::Language;
 pub use messages::{MESSAGES_MAX, described_period};
 use serde_json::Value;

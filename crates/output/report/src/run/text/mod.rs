@@ -11,11 +11,11 @@ use std::collections::BTreeMap;
 
 use hadr_campaign::Grade;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_integrations::notes::Notes;
 use hadr_runner::record::{
     Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
     Weight,
 };
-use hadr_systems::notes::Notes;
 use hadr_text::{hanging, plural, rounded};
 
 use super::json::hex;
