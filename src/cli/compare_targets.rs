@@ -4,7 +4,7 @@ use clap::Args;
 use hadr_campaign::assessment::{ClassTargets, Confidence, Targets};
 use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
-use hadr_integrations::notes::{NoteKind, Notes};
+use hadr_notes::{NoteKind, Notes};
 use hadr_recovery::{FailureClass, Seconds};
 use hadr_report::notes::sentence;
 

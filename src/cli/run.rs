@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use hadr_core::model::Registry;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::RecoveryModel;
 use hadr_report::fuzz::programs;
 use hadr_report::run_recovery::RunRecovery;

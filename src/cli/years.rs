@@ -11,7 +11,7 @@ use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, r
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_report::command_line::CommandLine;
 use hadr_report::notes::{self, NoteStyle};
 use hadr_runner::run_cache::RunCache;

@@ -8,7 +8,7 @@ use hadr_campaign::precision::Sample;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::{Assessed, Evaluator, Timelines, add_runs, assess_study};
 use hadr_core::model::Registry;
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_report::compare::notes::of_assessment;
 use hadr_report::compare::results::CompareResults;
 use hadr_runner::Record;

@@ -13,7 +13,7 @@ use hadr_assess::{DEFAULT_RUNS, production};
 use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::{Confidence, Targets};
 use hadr_core::model::Registry;
-use hadr_integrations::notes::{Note, NoteKind};
+use hadr_notes::{Note, NoteKind};
 use hadr_plan::estate::Estate;
 use hadr_plan::outcome::{Outcome, Status};
 use hadr_plan::production::Judgement;

@@ -18,7 +18,7 @@ use hadr_fuzz::batch::BatchSummary;
 use hadr_fuzz::cause::CauseGroup;
 use hadr_fuzz::neighbours::NeighbourReport;
 use hadr_fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_report::command_line::{CommandLine, replay_command};
 use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::model::Finding;

@@ -5,7 +5,7 @@ use hadr_faults::Kind;
 use hadr_fuzz::accepted::Accepted;
 use hadr_fuzz::cause::CauseGroup;
 use hadr_fuzz::{FailingRun, FuzzReport};
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_report::ci::{TestResult, file_result};
 use hadr_report::command_line::replay_command;
 use hadr_report::format::paint::Ink;

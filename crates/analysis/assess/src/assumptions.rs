@@ -1,7 +1,7 @@
 //! Lists what the figures of an assessment assume.
 
 use hadr_integrations::integration::Workers;
-use hadr_integrations::notes::{Note, NoteKind};
+use hadr_notes::{Note, NoteKind};
 use hadr_scenario::Scenario;
 use hadr_text::{Phrase, phrase};
 

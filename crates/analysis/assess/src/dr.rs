@@ -7,7 +7,7 @@ use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
 use hadr_campaign::{Batch, add_untested_services, assess_study, untested_systems};
 use hadr_core::engine::time::SimDuration;
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_plan::design::{
     BackupSchedule, DesignParams, Home, Operators, RecoveryInputs, Shape, Standby, StandbyKind,
     Systems, Timeouts,

@@ -47,7 +47,7 @@ use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
 use hadr_check::{CheckReport, Rule, Severity};
 use hadr_integrations::graph::{DependencyGraph, Impact, Kind};
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_scenario::{Diagnostic, Scenario};
 use hadr_text::{Phrase, phrase};
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_campaign::assessment::{Samples, TargetVerdict, Targets};
 use hadr_campaign::compare::counted_runs;
 use hadr_campaign::{Case, CellFigures, Grade, RecoveryTimes, is_loss, slow_until_repair};
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::{FailureClass, Figure, Seconds};
 use hadr_runner::record::Record;
 use hadr_scenario::Scenario;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::{Case, Evaluator, always_needs_operator};
 use hadr_core::engine::time::SimDuration;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::RecoveryModel;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};

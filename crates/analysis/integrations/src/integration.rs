@@ -11,6 +11,7 @@ use hadr_status::View;
 use hadr_status::delivery::CopySpec;
 use hadr_text::Phrase;
 
+use crate::NoteKind;
 use crate::causes::Cause;
 use crate::checks::Headcount;
 use crate::config_files::ConfigFile;
@@ -20,7 +21,6 @@ use crate::failures::Failure;
 use crate::fault_coverage::Declaration;
 use crate::hadoop::gather::ReadBesideHadoop;
 use crate::known_bugs::KnownBugs;
-use crate::notes::NoteKind;
 use crate::procedures::Usage;
 use crate::quorum_size::Voters;
 use crate::rollout::{Daemons, Keys, Limit};
@@ -67,9 +67,9 @@ pub struct Integration {
     // What qualifies a result.
     pub(crate) simplifications: &'static [Simplification],
     pub(crate) script_assumptions: &'static [ScriptAssumption],
-    pub(crate) notes: &'static [(NoteKind, FindNotes)],
+    pub notes: &'static [(NoteKind, FindNotes)],
     /// Keys that are registered, so that their values are validated, but that no model reads.
-    pub(crate) unread_keys: &'static [&'static str],
+    pub unread_keys: &'static [&'static str],
 
     // `hadr check`.
     /// A new family ranks last, since SARIF output refers to rules by index.

@@ -32,7 +32,7 @@ mod kerberos;
 pub mod known_bugs;
 mod kubernetes;
 mod kudu;
-pub mod notes;
+mod note_kind;
 mod pbft;
 mod predictor;
 pub mod procedures;
@@ -63,6 +63,7 @@ use crate::integration::{Integration, RoleInfo, Service};
 
 pub use self::checks::{check, check_families, check_with, observed, sole_servers};
 pub use self::kubernetes::import::LIVENESS_TIMEOUT;
+pub use self::note_kind::NoteKind;
 pub use self::quorum_size::oversized_quorums;
 pub use self::service_labels::{SERVICE_LABELS, service_label};
 

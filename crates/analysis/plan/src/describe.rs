@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_recovery::Seconds;
 use hadr_recovery::volumes::whole;
 use hadr_text::phrase;

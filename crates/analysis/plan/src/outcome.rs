@@ -3,7 +3,7 @@
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::basis::Basis;
 use hadr_recovery::cost::CostParts;
 use hadr_recovery::{FailureClass, Figure, Seconds};

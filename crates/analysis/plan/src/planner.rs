@@ -2,7 +2,7 @@
 
 use hadr_campaign::BATCH;
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_recovery::FailureClass;
 use hadr_text::phrase;
 

@@ -11,7 +11,7 @@ use hadr_campaign::{Case, CellFigures, CellRuns, Evaluator};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Arrival;
 use hadr_integrations::fault_coverage::pessimistic_warnings;
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_recovery::RecoveryModel;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{
     ApplicationPlan, Assumptions, DisasterResult, Limit, Outcome, PhaseKind, Plan, SiteRole,

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
-use hadr_integrations::notes::{HYPOTHETICAL_NOTE, NoteKind, Notes};
+use hadr_notes::{HYPOTHETICAL_NOTE, NoteKind, Notes};
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
 

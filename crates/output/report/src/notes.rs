@@ -1,6 +1,6 @@
 //! Shows the notes of any command, on the screen, in JSON and on a page.
 
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_text::{paragraph, plural};
 use serde_json::{Value, json};
 

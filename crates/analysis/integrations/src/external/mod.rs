@@ -11,12 +11,12 @@ use hadr_scenario::Scenario;
 use hadr_status::View;
 use hadr_text::{Phrase, phrase};
 
+use crate::NoteKind;
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};
 use crate::fault_coverage::common::{BASIC, DISK, NO_CPU, RESOLVED_AGAIN};
 use crate::integration::{Exemption, Integration, Service};
-use crate::notes::NoteKind;
 use crate::server_state::servers::{Check, Servers, may_end};
 
 pub(crate) const INTEGRATION: Integration = Integration {

@@ -196,7 +196,7 @@ fn omissions<'a>(plan: &Plan<'a>) -> Vec<Omission<'a>> {
 }
 
 /// Returns a warning for each missing mechanism that a planned fault would trigger.
-pub(crate) fn warnings(scenario: &Scenario) -> Vec<Phrase> {
+pub fn warnings(scenario: &Scenario) -> Vec<Phrase> {
     omissions(&Plan::of(scenario)).iter().map(Omission::text).collect()
 }
 

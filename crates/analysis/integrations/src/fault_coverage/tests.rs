@@ -2,8 +2,8 @@ use hadr_scenario::Vocabulary;
 use hadr_scenario::definition::format::KINDS;
 
 use super::*;
+use crate::NoteKind;
 use crate::integration::Integration;
-use crate::notes::{NoteKind, Notes};
 use crate::tests::read_scenario;
 
 #[test]
@@ -24,10 +24,13 @@ fn every_system_declares_every_kind_of_fault_once() {
 fn messages(design: &str, set: &str) -> String {
     let (registry, path) = (Registry::builtin(), format!("builtin/architectures/{design}.toml"));
     let scenario = read_scenario(&path, &[set.to_string()], &Vocabulary::of(&registry));
-    let all = Notes::of_scenario(&scenario.expect(set), &registry).into_iter();
-    all.filter(|warning| warning.kind == NoteKind::NotModelled)
-        .map(|warning| warning.text.english)
-        .collect()
+    let scenario = scenario.expect(set);
+
+    let finders = crate::rows(|system| system.notes);
+    let of_systems = finders
+        .filter(|(kind, _)| *kind == NoteKind::NotModelled)
+        .flat_map(|(_, find)| find(&scenario, &registry));
+    warnings(&scenario).into_iter().chain(of_systems).map(|warning| warning.english).collect()
 }
 
 const YARN: &str = "yarn/yarn-ha-zookeeper";

@@ -15,6 +15,7 @@ use hadr_scenario::Scenario;
 use hadr_status::View;
 use hadr_text::{Phrase, phrase};
 
+use crate::NoteKind;
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
 use crate::dependencies::{Builder, Step};
@@ -24,7 +25,6 @@ use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, Load};
 use crate::fault_coverage::common::{BASIC, DISK, NO_CPU};
 use crate::integration::{Integration, RoleInfo, Service};
-use crate::notes::NoteKind;
 use crate::server_state::servers::{Check, Servers, disk, needs_repair};
 
 pub(crate) const INTEGRATION: Integration = Integration {

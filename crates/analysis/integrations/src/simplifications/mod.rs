@@ -36,7 +36,7 @@ fn met(plan: &Plan<'_>) -> Vec<&'static Simplification> {
 }
 
 /// Returns one warning for each simplification that the scenario meets.
-pub(crate) fn warnings(scenario: &Scenario) -> Vec<Phrase> {
+pub fn warnings(scenario: &Scenario) -> Vec<Phrase> {
     let plan = Plan::of(scenario);
     // If a slight limit decides a verdict, the verdict names it.
     let is_slight = |rule: &Simplification| rule.limit.is_some_and(|it| it.is_slight(&plan));

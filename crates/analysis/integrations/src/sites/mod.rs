@@ -5,12 +5,12 @@ mod simplifications;
 
 use hadr_text::StaticPhrase;
 
+use crate::NoteKind;
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
 use crate::fault_coverage::common::{BASIC, BY_ADDRESS, LIGHT};
 use crate::integration::{Exemption, Integration};
-use crate::notes::NoteKind;
 
 pub(crate) const INTEGRATION: Integration = Integration {
     simplifications: simplifications::ALL,

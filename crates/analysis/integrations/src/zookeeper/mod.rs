@@ -14,6 +14,7 @@ use hadr_recovery::facts::{Facts, Services};
 use hadr_status::View;
 use hadr_zookeeper::keys::{ORACLE_PATH, RECONFIG_ENABLED};
 
+use crate::NoteKind;
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
 use crate::consequences::sessions;
@@ -27,7 +28,6 @@ use crate::fault_coverage::common::{
 use crate::fault_coverage::{Condition, Declaration};
 use crate::integration::{Exemption, Integration, RoleInfo, Service};
 use crate::known_bugs::KnownBugs;
-use crate::notes::NoteKind;
 use crate::quorum_size::Voters;
 use crate::server_state::servers::{Check, Servers, is_latest, needs_repair};
 use crate::storage::Storage;

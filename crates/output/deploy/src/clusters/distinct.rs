@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_integrations::notes::{Note, NoteKind};
+use hadr_notes::{Note, NoteKind};
 use hadr_plan::PlanError;
 use hadr_plan::outcome::Plan;
 use hadr_text::phrase;

@@ -2,7 +2,7 @@
 
 use hadr_assess::ClusterAssessment;
 use hadr_check::{CheckReport, Severity};
-use hadr_integrations::notes::NoteKind;
+use hadr_notes::NoteKind;
 use serde_json::Value;
 
 use super::{dr, wording};

@@ -1,7 +1,7 @@
 //! Renders `hadr.assess/1`.
 
 use hadr_assess::ClusterAssessment;
-use hadr_integrations::notes::NoteKind;
+use hadr_notes::NoteKind;
 use serde_json::{Value, json};
 
 use super::{leftovers, wording};

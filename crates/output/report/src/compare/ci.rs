@@ -3,7 +3,7 @@
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::regression::Judgement;
 use hadr_campaign::summary::CellSummary;
-use hadr_integrations::notes::HYPOTHETICAL_NOTE;
+use hadr_notes::HYPOTHETICAL_NOTE;
 
 use super::{answer, figures};
 use crate::ci::{TestResult, failed_property, file_result};

@@ -14,7 +14,7 @@ use hadr_campaign::summary::{
     Summary,
 };
 use hadr_core::engine::time::SimDuration;
-use hadr_integrations::notes::harms;
+use hadr_notes::harms;
 use serde_json::{Map, Value, json};
 
 use super::results::CompareResults;

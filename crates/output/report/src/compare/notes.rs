@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
-use hadr_integrations::notes::{Note, NoteKind};
 use hadr_measure::service_level::ServiceLevel;
+use hadr_notes::{Note, NoteKind};
 use hadr_recovery::Figure;
 use hadr_recovery::basis::{Basis, basis_of};
 use hadr_text::{Phrase, phrase, plural};

@@ -3,7 +3,7 @@
 use hadr_campaign::assessment::Assessment;
 use hadr_campaign::compare::Comparison;
 use hadr_check::CheckReport;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use hadr_text::{Language, Phrase};

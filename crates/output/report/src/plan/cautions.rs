@@ -1,7 +1,7 @@
 //! The notes that qualify a plan, and the order in which the screen shows them.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_integrations::notes::{Note, NoteKind, Notes};
+use hadr_notes::{Note, NoteKind, Notes};
 use hadr_plan::Disaster;
 use hadr_plan::design::REGION_KM;
 use hadr_plan::outcome::{ApplicationPlan, Outcome, PhaseKind, Plan, Risk, RiskKind};

@@ -15,7 +15,7 @@ mod wording;
 
 use hadr_core::model::Registry;
 use hadr_deploy::Build;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_plan::outcome::{Outcome, Plan, Status};
 use hadr_text::Language;
 use serde_json::{Value, json};

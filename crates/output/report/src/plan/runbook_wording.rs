@@ -1,6 +1,6 @@
 //! Gives the runbook the phrases of the screen and the page.
 
-use hadr_integrations::notes::Note;
+use hadr_notes::Note;
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{ApplicationPlan, Limit, Plan};
 use hadr_recovery::Figure;

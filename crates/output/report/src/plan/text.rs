@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use hadr_campaign::assessment::TargetVerdict;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_plan::outcome::{
     ApplicationPlan, DisasterResult, Measured, Outcome, Plan, Status, Unfinished,
 };

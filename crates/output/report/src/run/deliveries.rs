@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use hadr_integrations::notes::deliveries::{
+use hadr_notes::deliveries::{
     consumption_text, is_behind, is_worth_showing, lag_text, mishandled, severity,
 };
 use hadr_runner::Record;

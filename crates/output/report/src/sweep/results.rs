@@ -5,7 +5,7 @@ use hadr_campaign::compare::Comparison;
 use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary, summarize};
 use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_scenario::Scenario;
 
 use super::{downtime, medians};

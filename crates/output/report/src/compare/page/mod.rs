@@ -6,7 +6,7 @@ pub(crate) mod translations;
 use hadr_campaign::screen::Ranking;
 use hadr_campaign::summary::Summary;
 use hadr_check::CheckReport;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_recovery::layout::{Layout, ReplicationLink};
 use hadr_runner::Record;
 use hadr_text::{Language, Phrase};
@@ -96,8 +96,7 @@ pub fn page(
     for (index, links) in links.iter().enumerate() {
         data["designs"][index]["links"] = serde_json::json!(links);
     }
-    let phrases =
-        source.limits.iter().cloned().chain(hadr_integrations::notes::harms::data_units());
+    let phrases = source.limits.iter().cloned().chain(hadr_notes::harms::data_units());
     data["chinese"] = translations::of(&data, phrases).into();
     PAGE.render("hadr", language, &data)
 }

@@ -8,7 +8,7 @@ pub mod states;
 
 pub(crate) use data::{timeline_json, us};
 use hadr_core::model::Registry;
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_runner::snapshot::Snapshot;
 use hadr_runner::{Record, Trace};
 use hadr_text::Language;

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use hadr_campaign::Grade;
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_integrations::notes::Notes;
+use hadr_notes::Notes;
 use hadr_runner::record::{
     Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
     Weight,

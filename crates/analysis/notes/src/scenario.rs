@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hadr_core::model::Registry;
+use hadr_integrations::{fault_coverage, rows, simplifications};
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
 use hadr_scenario::syntax::diagnostic::shortened;
@@ -22,12 +23,12 @@ pub(super) fn notes(scenario: &Scenario, registry: &Registry) -> impl Iterator<I
     });
     let by_kind = [
         (NoteKind::Hypothetical, Vec::from_iter(hypothetical)),
-        (NoteKind::NotModelled, crate::fault_coverage::warnings(scenario)),
+        (NoteKind::NotModelled, fault_coverage::warnings(scenario)),
         (NoteKind::IgnoredSetting, Vec::from_iter(ignored_settings(scenario))),
-        (NoteKind::Simplification, crate::simplifications::warnings(scenario)),
+        (NoteKind::Simplification, simplifications::warnings(scenario)),
     ];
     let of_systems =
-        crate::rows(|system| system.notes).map(|(kind, find)| (*kind, find(scenario, registry)));
+        rows(|system| system.notes).map(|(kind, find)| (*kind, find(scenario, registry)));
     by_kind
         .into_iter()
         .chain(of_systems)
@@ -40,9 +41,8 @@ fn ignored_settings(scenario: &Scenario) -> Option<Phrase> {
     let layers = settings.families.values().chain(settings.overrides.values());
     let keys = layers.flat_map(|layer| layer.keys.keys()).map(String::as_str);
     // A key may have a nameservice suffix.
-    let unread = keys.filter(|key| {
-        crate::rows(|system| system.unread_keys).any(|unread| key.starts_with(unread))
-    });
+    let unread =
+        keys.filter(|key| rows(|system| system.unread_keys).any(|unread| key.starts_with(unread)));
     let printable = |name: &str| shortened(name).replace(char::is_control, " ");
     let names = BTreeSet::from_iter(settings.ignored().chain(unread).map(printable));
     let subject = match names.len() {

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::slow_until_repair;
+use hadr_integrations::service_label;
 use hadr_measure::evidence::JobTotals;
 use hadr_runner::Record;
 use hadr_runner::record::DestroyedData;
 use hadr_text::{Phrase, phrase, plural};
 
 use super::{Note, NoteKind, deliveries};
-use crate::service_label;
 
 /// The loss of one kind of pre-existing data.
 pub struct StoreLoss {
