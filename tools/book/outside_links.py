@@ -59,7 +59,9 @@ def main() -> None:
     if sys.argv[1:2] == ["supports"]:
         return
     context, book = json.load(sys.stdin.buffer)
-    rewrite_chapters(book["items"], Path(context["root"]).resolve())
+    # The book's root is tools/book.
+    repository = Path(context["root"]).resolve().parents[1]
+    rewrite_chapters(book["items"], repository)
     json.dump(book, sys.stdout)
 
 

@@ -20,13 +20,13 @@ use crate::frame::texts::both;
 const PAGE: Page = Page {
     // As part of the body, the script leaves the page readable without JavaScript.
     body: concat!(
-        include_str!("page.html"),
+        include_str!("../../web/assess/page.html"),
         "<script>\n",
-        include_str!("../frame/clipboard.js"),
-        include_str!("page.js"),
+        include_str!("../../web/frame/clipboard.js"),
+        include_str!("../../web/assess/page.js"),
         "</script>\n"
     ),
-    styles: &[include_str!("page.css")],
+    styles: &[include_str!("../../web/assess/page.css")],
     scripts: &[],
     texts: &[],
 };

@@ -9,17 +9,20 @@ use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, UndefinedBehavior, Value as Variable};
 use serde_json::{Map, Value, json};
 
-const STYLE: &str = include_str!("frame.css");
+const STYLE: &str = include_str!("../../web/frame/frame.css");
 const TEXTS: &str = include_str!("texts.json");
 /// Elements, texts and durations. Every page with scripts starts with this.
-pub(crate) const SCRIPT: &str =
-    concat!(include_str!("clipboard.js"), include_str!("words.js"), include_str!("durations.js"));
+pub(crate) const SCRIPT: &str = concat!(
+    include_str!("../../web/frame/clipboard.js"),
+    include_str!("../../web/frame/words.js"),
+    include_str!("../../web/frame/durations.js")
+);
 /// The language switch, tables, chart and site diagrams of the comparisons and the plan.
 pub(crate) const REPORT_SCRIPT: &str = concat!(
-    include_str!("format.js"),
-    include_str!("diagram.js"),
-    include_str!("chart.js"),
-    include_str!("head.js")
+    include_str!("../../web/frame/format.js"),
+    include_str!("../../web/frame/diagram.js"),
+    include_str!("../../web/frame/chart.js"),
+    include_str!("../../web/frame/head.js")
 );
 
 /// What one kind of page adds to the frame.
@@ -47,7 +50,7 @@ impl Page {
             ("script", self.scripts.concat()),
         ];
         let head = json!({ "title": title, "language": language.code() });
-        render(include_str!("frame.html"), &head, &parts)
+        render(include_str!("../../web/frame/frame.html"), &head, &parts)
     }
 
     fn catalogue(&self) -> Map<String, Value> {
@@ -68,7 +71,7 @@ fn notes_section(notes: &Value) -> String {
     };
     let data =
         json!({ "important": lists(true, "notes-check"), "other": lists(false, "notes-other") });
-    render(include_str!("notes.html"), &data, &[])
+    render(include_str!("../../web/frame/notes.html"), &data, &[])
 }
 
 fn note_list(notes: &[&Value], heading: &str, language: Language) -> Value {

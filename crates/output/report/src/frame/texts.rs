@@ -72,7 +72,7 @@ mod tests {
             include_str!("../plan/text.rs"),
             include_str!("../plan/designs/sentences.rs"),
             include_str!("../plan/designs/view.rs"),
-            include_str!("../plan/designs/page.js"),
+            include_str!("../../web/plan/designs/page.js"),
         );
         let sentences = sentences.replace('"', "'");
         [(compare::page::PAGE, ""), (plan::page::PAGE, &sentences)]

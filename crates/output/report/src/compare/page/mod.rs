@@ -16,40 +16,44 @@ use crate::frame::{self, Page};
 
 /// The plan's page also uses these styles and texts.
 pub(crate) const STYLE: &str = concat!(
-    include_str!("matrix.css"),
-    include_str!("cell.css"),
-    include_str!("designs.css"),
-    include_str!("summary.css"),
-    include_str!("media.css"),
+    include_str!("../../../web/compare/page/matrix.css"),
+    include_str!("../../../web/compare/page/cell.css"),
+    include_str!("../../../web/compare/page/designs.css"),
+    include_str!("../../../web/compare/page/summary.css"),
+    include_str!("../../../web/compare/page/media.css"),
 );
 pub(crate) const TEXTS: &str = include_str!("texts.json");
-pub(crate) const PAGE: Page =
-    Page { body: include_str!("page.html"), styles: &[STYLE], scripts: SCRIPTS, texts: &[TEXTS] };
+pub(crate) const PAGE: Page = Page {
+    body: include_str!("../../../web/compare/page/page.html"),
+    styles: &[STYLE],
+    scripts: SCRIPTS,
+    texts: &[TEXTS],
+};
 const SCRIPTS: &[&str] = &[
     frame::SCRIPT,
     frame::REPORT_SCRIPT,
-    include_str!("matrix.js"),
-    include_str!("curves.js"),
-    include_str!("assessment/format.js"),
-    include_str!("assessment/misses.js"),
-    include_str!("assessment/recommendation.js"),
-    include_str!("assessment/impact.js"),
-    include_str!("assessment/targets.js"),
-    include_str!("assessment/address.js"),
-    include_str!("assessment/focus.js"),
-    include_str!("assessment/overview.js"),
-    include_str!("assessment/chart.js"),
-    include_str!("assessment/conclusion.js"),
-    include_str!("assessment/matrix.js"),
-    include_str!("assessment/planes.js"),
-    include_str!("assessment/reasons.js"),
-    include_str!("assessment/phases.js"),
-    include_str!("assessment/diagram.js"),
-    include_str!("assessment/annual.js"),
-    include_str!("assessment/assumptions.js"),
-    include_str!("cell.js"),
-    include_str!("designs.js"),
-    include_str!("page.js"),
+    include_str!("../../../web/compare/page/matrix.js"),
+    include_str!("../../../web/compare/page/curves.js"),
+    include_str!("../../../web/compare/page/assessment/format.js"),
+    include_str!("../../../web/compare/page/assessment/misses.js"),
+    include_str!("../../../web/compare/page/assessment/recommendation.js"),
+    include_str!("../../../web/compare/page/assessment/impact.js"),
+    include_str!("../../../web/compare/page/assessment/targets.js"),
+    include_str!("../../../web/compare/page/assessment/address.js"),
+    include_str!("../../../web/compare/page/assessment/focus.js"),
+    include_str!("../../../web/compare/page/assessment/overview.js"),
+    include_str!("../../../web/compare/page/assessment/chart.js"),
+    include_str!("../../../web/compare/page/assessment/conclusion.js"),
+    include_str!("../../../web/compare/page/assessment/matrix.js"),
+    include_str!("../../../web/compare/page/assessment/planes.js"),
+    include_str!("../../../web/compare/page/assessment/reasons.js"),
+    include_str!("../../../web/compare/page/assessment/phases.js"),
+    include_str!("../../../web/compare/page/assessment/diagram.js"),
+    include_str!("../../../web/compare/page/assessment/annual.js"),
+    include_str!("../../../web/compare/page/assessment/assumptions.js"),
+    include_str!("../../../web/compare/page/cell.js"),
+    include_str!("../../../web/compare/page/designs.js"),
+    include_str!("../../../web/compare/page/page.js"),
 ];
 
 /// The settings of one design, ranked by sensitivity screening.

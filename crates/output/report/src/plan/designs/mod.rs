@@ -23,9 +23,17 @@ use crate::frame::{self, Page};
 use crate::pretty;
 
 pub(crate) const PAGE: Page = Page {
-    body: include_str!("page.html"),
-    styles: &[comparison::STYLE, super::page::STYLE, include_str!("page.css")],
-    scripts: &[frame::SCRIPT, frame::REPORT_SCRIPT, include_str!("page.js")],
+    body: include_str!("../../../web/plan/designs/page.html"),
+    styles: &[
+        comparison::STYLE,
+        super::page::STYLE,
+        include_str!("../../../web/plan/designs/page.css"),
+    ],
+    scripts: &[
+        frame::SCRIPT,
+        frame::REPORT_SCRIPT,
+        include_str!("../../../web/plan/designs/page.js"),
+    ],
     texts: &[comparison::TEXTS, super::page::TEXTS],
 };
 

@@ -13,25 +13,25 @@ use crate::compare::page as comparison;
 use crate::frame::{self, Page};
 
 pub(crate) const PAGE: Page = Page {
-    body: include_str!("page.html"),
+    body: include_str!("../../../web/plan/page/page.html"),
     styles: &[comparison::STYLE, STYLE],
     scripts: &[frame::SCRIPT, frame::REPORT_SCRIPT, SCRIPT],
     texts: &[comparison::TEXTS, TEXTS],
 };
-pub(super) const STYLE: &str = include_str!("page.css");
+pub(super) const STYLE: &str = include_str!("../../../web/plan/page/page.css");
 pub(crate) const TEXTS: &str = include_str!("texts.json");
 const SCRIPT: &str = concat!(
-    include_str!("format.js"),
-    include_str!("answer.js"),
-    include_str!("basis.js"),
-    include_str!("build.js"),
-    include_str!("diagram.js"),
-    include_str!("sites.js"),
-    include_str!("cost.js"),
-    include_str!("alternatives.js"),
-    include_str!("results.js"),
-    include_str!("method.js"),
-    include_str!("page.js"),
+    include_str!("../../../web/plan/page/format.js"),
+    include_str!("../../../web/plan/page/answer.js"),
+    include_str!("../../../web/plan/page/basis.js"),
+    include_str!("../../../web/plan/page/build.js"),
+    include_str!("../../../web/plan/page/diagram.js"),
+    include_str!("../../../web/plan/page/sites.js"),
+    include_str!("../../../web/plan/page/cost.js"),
+    include_str!("../../../web/plan/page/alternatives.js"),
+    include_str!("../../../web/plan/page/results.js"),
+    include_str!("../../../web/plan/page/method.js"),
+    include_str!("../../../web/plan/page/page.js"),
 );
 
 /// The result of `compose` in each language, by its code.

@@ -18,21 +18,24 @@ use serde_json::Value;
 use crate::frame::{self, Page};
 
 const PAGE: Page = Page {
-    body: include_str!("page.html"),
-    styles: &[include_str!("page.css"), include_str!("debugger/debugger.css")],
+    body: include_str!("../../../web/run/page/page.html"),
+    styles: &[
+        include_str!("../../../web/run/page/page.css"),
+        include_str!("../../../web/run/page/debugger/debugger.css"),
+    ],
     scripts: SCRIPTS,
     texts: &[],
 };
 const SCRIPTS: &[&str] = &[
     frame::SCRIPT,
-    include_str!("view.js"),
-    include_str!("lanes.js"),
-    include_str!("metrics/charts.js"),
-    include_str!("debugger/states.js"),
-    include_str!("debugger/inspector.js"),
-    include_str!("debugger/lists.js"),
-    include_str!("debugger/gestures.js"),
-    include_str!("page.js"),
+    include_str!("../../../web/run/page/view.js"),
+    include_str!("../../../web/run/page/lanes.js"),
+    include_str!("../../../web/run/page/metrics/charts.js"),
+    include_str!("../../../web/run/page/debugger/states.js"),
+    include_str!("../../../web/run/page/debugger/inspector.js"),
+    include_str!("../../../web/run/page/debugger/lists.js"),
+    include_str!("../../../web/run/page/debugger/gestures.js"),
+    include_str!("../../../web/run/page/page.js"),
 ];
 /// With its scripts and styles, a page then stays under 5 MB and can be attached to a ticket.
 const DATA_BYTES_MAX: usize = 4_700_000;
