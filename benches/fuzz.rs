@@ -27,7 +27,7 @@ const RUNS: u64 = 2_048;
 /// Times the minimisation of the first four-fault finding for this bug, trying base seeds in order.
 fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
     let warm = |bugs: &str, more: &[String], seed| {
-        let sets = [&["run.jitter=0s".to_string(), format!("plants=[{bugs}]")], more].concat();
+        let sets = [&["run.jitter=0s".to_string(), format!("inject_bugs=[{bugs}]")], more].concat();
         let scenario = cases::loaded(&format!("../fuzz/{name}"), &sets, registry).ok()?;
         Session::warm(scenario, registry.clone(), seed).ok()
     };

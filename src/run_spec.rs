@@ -126,8 +126,8 @@ impl RunSpec {
         let mut scenario = self.read(&Vocabulary::of(registry))?;
         if !self.injected_bugs.is_empty() {
             check_bug_names(&self.injected_bugs, registry)?;
-            let plants = merge_bug_names(&scenario.plants, &self.injected_bugs);
-            scenario = Arc::new(Scenario { plants, ..(*scenario).clone() });
+            let injected_bugs = merge_bug_names(&scenario.injected_bugs, &self.injected_bugs);
+            scenario = Arc::new(Scenario { injected_bugs, ..(*scenario).clone() });
         }
         Ok(scenario)
     }

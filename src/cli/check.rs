@@ -220,7 +220,7 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     if let Some(finding) = unproved {
         return Err(subject.bug(finding));
     }
-    if 0 < checked.count(Severity::Lethal) {
+    if 0 < checked.count(Severity::Critical) {
         return Err(Failure::Status(1));
     }
     if let Some(contradiction) = limits.inventory.contradictions.iter().find(|it| !it.is_checked) {

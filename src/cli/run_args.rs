@@ -33,7 +33,7 @@ pub(super) struct RunSpecArgs {
 
     /// Reintroduce a known bug from `hadr list bugs` (repeatable)
     #[arg(long = "inject-bug", value_name = "NAME", help_heading = "Scenario")]
-    pub(super) plants: Vec<String>,
+    pub(super) injected_bugs: Vec<String>,
 
     /// Random seed [default: that of a finding or a saved run, otherwise 0]
     #[arg(long, value_name = "N", help_heading = "Reproduction")]
@@ -55,7 +55,7 @@ impl RunSpecArgs {
         let selects_run = self.under.is_some() || self.seed.is_some() || self.lineage.is_some();
         selects_run
             || !self.set.sets.is_empty()
-            || !self.plants.is_empty()
+            || !self.injected_bugs.is_empty()
             || !self.added_faults.is_empty()
             || self.mode.is_some()
     }
@@ -70,7 +70,7 @@ impl RunSpecArgs {
             scenario: self.scenario.clone(),
             under: self.under.clone(),
             sets: self.set.sets.clone(),
-            injected_bugs: self.plants.clone(),
+            injected_bugs: self.injected_bugs.clone(),
             added_faults: self.added_faults.clone(),
             seed: self.seed.or(saved.seed),
             mode: self.mode.unwrap_or(saved.mode),

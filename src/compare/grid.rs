@@ -238,7 +238,7 @@ fn check_outage_thresholds(criteria: &[Criterion], designs: &[LoadedDesign]) -> 
     let of_rto = criteria
         .iter()
         .any(|criterion| !matches!(criterion, Criterion::Rpo | Criterion::SplitBrain));
-    let threshold = |design: &LoadedDesign| design.scenario.run.noticeable;
+    let threshold = |design: &LoadedDesign| design.scenario.run.outage_threshold;
     let before = threshold(&designs[0]);
     let Some(design) = designs.iter().find(|design| of_rto && before < threshold(design)) else {
         return Ok(());

@@ -150,7 +150,7 @@ impl FuzzTarget {
         );
         let has_injected_bugs = !self.injected_bugs.is_empty();
         let design = self.as_written()?;
-        if design.plants != self.injected_bugs {
+        if design.injected_bugs != self.injected_bugs {
             sets.push(Override::new(&["inject_bugs"], Array::from_iter(&self.injected_bugs)));
         }
         // Objectives apply to the design's own faults, not to generated ones.
@@ -162,7 +162,7 @@ impl FuzzTarget {
         let page = serialize::FindingFile {
             about: &about,
             head: &head,
-            is_planted: has_injected_bugs,
+            has_injected_bugs: has_injected_bugs,
             faults: &faults,
             finding,
         };
@@ -179,8 +179,8 @@ impl FuzzTarget {
     /// Saves the schedule of a run that panicked. It is not minimised, since each attempt would
     /// print a panic.
     pub(crate) fn store_aborted(&self, aborted: &AbortedRun) -> Error {
-        let AbortedRun { seed, plan, is_unplanted, panicked, .. } = aborted;
-        let bugs = if *is_unplanted { Vec::new() } else { self.injected_bugs.clone() };
+        let AbortedRun { seed, plan, is_without_bugs, panicked, .. } = aborted;
+        let bugs = if *is_without_bugs { Vec::new() } else { self.injected_bugs.clone() };
         let target = FuzzTarget { injected_bugs: bugs, ..self.clone() };
         let case = unminimised(plan);
         let description = [panicked.message.as_str(), "a run"];

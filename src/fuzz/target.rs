@@ -158,7 +158,8 @@ impl FuzzTarget {
             accepted: beyond_promises(),
             events_max: None,
         };
-        target.injected_bugs = merge_bug_names(&target.as_written()?.plants, &target.injected_bugs);
+        target.injected_bugs =
+            merge_bug_names(&target.as_written()?.injected_bugs, &target.injected_bugs);
         // The simulated servers keep their data, so no property could show its loss.
         if target.read(&[])?.faults.iter().any(|fault| DataDamage::of(fault).is_some()) {
             return Err(Error::InvalidInput(format!(
@@ -275,7 +276,7 @@ impl FuzzTarget {
         all.push(no_jitter());
         all.extend(sets.iter().cloned());
         let scenario = read_scenario_with(&self.file, &all, &self.vocabulary)?;
-        Ok(Scenario { plants: self.injected_bugs.clone(), ..(*scenario).clone() })
+        Ok(Scenario { injected_bugs: self.injected_bugs.clone(), ..(*scenario).clone() })
     }
 
     /// Loads the scenario with only the injected bugs that its file names.
@@ -467,7 +468,7 @@ impl FuzzTarget {
             move |seed| self.warm_scenario(scenario.clone(), seed).expect("it was built before")
         };
         let with_bugs = |bugs: &[String]| {
-            warm_of(Arc::new(Scenario { plants: bugs.to_vec(), ..(*fault_free).clone() }))
+            warm_of(Arc::new(Scenario { injected_bugs: bugs.to_vec(), ..(*fault_free).clone() }))
         };
         let (warm, without_bugs) = (with_bugs(&self.injected_bugs), with_bugs(&[]));
         let with_bugs = |bugs: &[String], seed| with_bugs(bugs)(seed);

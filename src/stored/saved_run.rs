@@ -62,7 +62,8 @@ impl SavedRun {
         which.snapshot.apply(|| {
             let mut sets = which.overrides(vocabulary)?;
             if !which.injected_bugs.is_empty() {
-                let bugs = merge_bug_names(&which.read(vocabulary)?.plants, &which.injected_bugs);
+                let bugs =
+                    merge_bug_names(&which.read(vocabulary)?.injected_bugs, &which.injected_bugs);
                 sets.push(Override::new(&["inject_bugs"], Array::from_iter(bugs)));
             }
             let request = Request { path: &which.scenario, sets: &sets, reader: &Disk, vocabulary };

@@ -486,7 +486,7 @@ fn validity_agrees_with_upstream_parsers() {
         let passes = try_lines(&changes, &vocabulary).is_ok()
             && findings(&changes, &vocabulary)
                 .iter()
-                .all(|finding| finding.rule.severity != Severity::Lethal);
+                .all(|finding| finding.rule.severity != Severity::Critical);
         passes != (row[0] == "read")
     };
     let failures = Vec::from_iter(rows.iter().filter(differs));

@@ -97,7 +97,7 @@ fn leased(seed: u64, sets: &[&str], bugs: &[&str]) -> Record {
     let loaded = load(path, &sets, &Disk, &Vocabulary::of(&registry)).expect("it is right");
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
     let bugs = bugs.iter().map(ToString::to_string).collect();
-    let scenario = Arc::new(Scenario { plants: bugs, ..*scenario });
+    let scenario = Arc::new(Scenario { injected_bugs: bugs, ..*scenario });
     Session::open(scenario, registry, seed, Watch::default()).expect("it can be built").finish()
 }
 

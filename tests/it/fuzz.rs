@@ -63,7 +63,7 @@ impl Design {
         };
         let bugs = Some(bug.to_string()).filter(|bug| !bug.is_empty());
         let bugs = bugs.into_iter().collect();
-        let scenario = Arc::new(Scenario { plants: bugs, ..(*scenario).clone() });
+        let scenario = Arc::new(Scenario { injected_bugs: bugs, ..(*scenario).clone() });
         let fault_space = scenario.fault_space(&self.vocabulary);
         let warm = |seed| {
             let session = Session::warm(scenario.clone(), self.registry.clone(), seed);
@@ -403,8 +403,13 @@ fn saved_finding_preserves_overrides() {
         &design.vocabulary,
     )
     .expect("it can be read");
-    let page =
-        FindingFile { about: "", head: &head, is_planted: false, faults: &[], finding: &finding };
+    let page = FindingFile {
+        about: "",
+        head: &head,
+        has_injected_bugs: false,
+        faults: &[],
+        finding: &finding,
+    };
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("finding.toml").display().to_string();
     std::fs::write(&file, serialize::finding_file(&page, &design.vocabulary))
@@ -543,7 +548,7 @@ fn violations_with_bug(
     let design = Design::of(design);
     let correct =
         design.with(&["run.jitter=0s".to_string(), format!("fault=[{}]", plan.join(","))]);
-    let buggy = Arc::new(Scenario { plants: vec![bug.to_string()], ..(*correct).clone() });
+    let buggy = Arc::new(Scenario { injected_bugs: vec![bug.to_string()], ..(*correct).clone() });
     let broken = |scenario: &Arc<Scenario>| -> Vec<&'static str> {
         let run = |seed| {
             let session =

@@ -161,7 +161,7 @@ fn liveness_finding_is_saved_and_replays() {
     let replay = |text: &str| outcome(&["replay", &folder.file("found/kept.toml", text)]).2;
     let claim = stderr.lines().next().expect("it was told");
     assert!(finding.starts_with(&format!("# {claim}\n")), "{claim} is not of its file");
-    assert_eq!(replay(&finding), 0, "a planted bug is expected to show");
+    assert_eq!(replay(&finding), 0, "an injected bug is expected to show");
     let to_hold = finding.replace("verdict = \"violated\"", "verdict = \"passed\"");
     assert_eq!(replay(&to_hold), 1);
     let of = |property: &str| to_hold.replace("y = \"role/belief", &format!("y = \"{property}"));
@@ -435,7 +435,7 @@ fn finding_keeps_bugs_and_drops_objectives() {
     let out = folder.path("what was found").to_string_lossy().into_owned();
     let (_, stderr, status) = outcome(&["fuzz", &design, "--runs", "16", "--quiet", "--out", &out]);
     assert!(status == 1 && stderr.contains(&format!("hadr replay '{out}/")), "{stderr}");
-    assert_eq!(outcome(&["replay", &out]).2, 0, "a planted bug is expected to show");
+    assert_eq!(outcome(&["replay", &out]).2, 0, "an injected bug is expected to show");
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
     assert!(finding.contains("objectives = []"), "{finding}");

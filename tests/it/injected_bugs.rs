@@ -13,7 +13,7 @@ use crate::test_support::Case;
 /// The properties violated without and with the bug, over `seeds` seeds.
 fn violated(case: &Case, bug: &str, seeds: u64) -> [BTreeSet<&'static str>; 2] {
     [vec![], vec![bug.to_string()]].map(|bugs| {
-        let scenario = Arc::new(Scenario { plants: bugs, ..(*case.scenario).clone() });
+        let scenario = Arc::new(Scenario { injected_bugs: bugs, ..(*case.scenario).clone() });
         let case = Case { scenario, ..case.clone() };
         let records = (0..seeds).map(|seed| case.run(seed));
         records.flat_map(|record| record.violations).map(|found| found.property).collect()
@@ -121,7 +121,7 @@ fn detects_hdfs_2794_purged_edits() {
     let case = Case::load("standby-away-for-checkpoints", &[]).expect("a committed scenario");
     let exits = ["", "HDFS-2794"].map(|bug| {
         let bugs = Some(bug.to_string()).filter(|name| !name.is_empty()).into_iter().collect();
-        let scenario = Arc::new(Scenario { plants: bugs, ..(*case.scenario).clone() });
+        let scenario = Arc::new(Scenario { injected_bugs: bugs, ..(*case.scenario).clone() });
         Case { scenario, ..case.clone() }.run(0).exits.len()
     });
     assert_eq!(exits[0], 0);
@@ -267,9 +267,9 @@ fn detects_impala_12556_dual_active() {
     let case = Case::load("impala/statestored-kill", &sets).expect("a committed scenario");
     let longest = ["", "IMPALA-12556"].map(|bug| {
         let bugs = Some(bug.to_string()).filter(|name| !name.is_empty()).into_iter().collect();
-        let scenario = Arc::new(Scenario { plants: bugs, ..(*case.scenario).clone() });
+        let scenario = Arc::new(Scenario { injected_bugs: bugs, ..(*case.scenario).clone() });
         let record = Case { scenario, ..case.clone() }.run(0);
-        record.split_brain.iter().map(|found| found.found.dual_belief).max()
+        record.split_brain.iter().map(|found| found.found.dual_active).max()
     });
     assert_eq!(longest[0], Some(SimDuration::ZERO));
     assert!(Some(SimDuration::from_secs(5)) < longest[1], "{longest:?}");

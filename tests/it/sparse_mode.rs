@@ -48,7 +48,7 @@ fn figures(record: &Record) -> Vec<(String, u64, u64)> {
     }
     for resource in &record.split_brain {
         let (name, found) = (&resource.resource, &resource.found);
-        all.push((format!("{name} dual active"), found.dual_belief.as_millis(), 2_000));
+        all.push((format!("{name} dual active"), found.dual_active.as_millis(), 2_000));
         all.push((format!("{name} split-brain grade"), found.grade().into(), 0));
     }
     all

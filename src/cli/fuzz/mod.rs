@@ -63,7 +63,7 @@ pub(super) struct FuzzArgs {
 
     /// Reintroduce a known bug from `hadr list bugs` (repeatable)
     #[arg(long = "inject-bug", value_name = "NAME", help_heading = "Scenario")]
-    plants: Vec<String>,
+    injected_bugs: Vec<String>,
 
     /// Base seed from which all random choices are derived
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction")]
@@ -142,7 +142,7 @@ pub(super) struct FuzzArgs {
     /// reused until a model changes. A finding counts as a miss if other seeds also reproduce it
     /// without the injected bug.
     #[arg(long, value_name = "PREFIXES", value_delimiter = ',', help_heading = "Search",
-          conflicts_with_all = ["plants", "junit", "sarif", "format"])]
+          conflicts_with_all = ["injected_bugs", "junit", "sarif", "format"])]
     pub(super) score: Vec<String>,
 
     /// Limit --score to bugs of these difficulty grades, such as `F0,F1`
@@ -229,7 +229,7 @@ impl FuzzArgs {
         };
         line.options("--also", self.also.iter().map(|rare| rare_kind_name(*rare)))
             .options("--set", &self.set.sets)
-            .options("--inject-bug", &self.plants)
+            .options("--inject-bug", &self.injected_bugs)
             .options("--accepted", &self.accepted)
             .options("--max-events", self.max_events)
             .options("--batch-size", (self.leg != BATCH_RUNS).then_some(self.leg))
@@ -397,7 +397,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let spec = TargetSpec {
         file: &args.scenario,
         sets: &args.set.sets,
-        injected_bugs: &args.plants,
+        injected_bugs: &args.injected_bugs,
         reproduce: args.reproduce(),
         folder: &args.out,
     };

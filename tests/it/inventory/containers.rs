@@ -61,7 +61,7 @@ fn storage_that_ends_with_its_pod_is_critical() {
     let files = fixture("zk-emptydir");
     let reading = read(&files);
     assert_eq!(reading.cited(EPHEMERAL), ["zk.yaml"]);
-    assert_eq!(reading.inspection.report.count(Severity::Lethal), 1);
+    assert_eq!(reading.inspection.report.count(Severity::Critical), 1);
 
     let kept = edited(&files, "zk.yaml", "emptyDir: {}", "persistentVolumeClaim: {claimName: z}");
     assert!(!read(&kept).rules().contains(EPHEMERAL));

@@ -34,7 +34,7 @@ fn without(files: &Files, (name, line): &Deletion) -> Files {
 
 fn critical(reading: &Reading) -> impl Iterator<Item = &Finding> {
     let findings = reading.inspection.report.findings.iter();
-    findings.filter(|finding| finding.rule.severity == Severity::Lethal)
+    findings.filter(|finding| finding.rule.severity == Severity::Critical)
 }
 
 /// The exit status of a command on the files.

@@ -106,7 +106,7 @@ fn either_spelling_overrides_the_other() {
         assert_eq!(read(&files[1], &[&old]).unwrap(), expected, "{set}");
     }
     for text in spellings("include = '<new|old>.toml'\nrun.<noticeable|outage_threshold> = '7s'") {
-        assert_eq!(read(&text, &[]).unwrap().run.noticeable.as_nanos(), 7_000_000_000);
+        assert_eq!(read(&text, &[]).unwrap().run.outage_threshold.as_nanos(), 7_000_000_000);
         let restored = read(&text, &["run=@new.toml", "expect.events=@old.toml"]);
         assert_eq!(restored, read(&files[0], &[]));
     }

@@ -126,7 +126,7 @@ pub(crate) fn test_vocabulary() -> Vocabulary {
                 &[zookeeper::keys::ZOOKEEPER_3_8],
             ),
         ],
-        plants: vec![NameInfo { name: "HDFS-3845", meaning: "" }],
+        bugs: vec![NameInfo { name: "HDFS-3845", meaning: "" }],
     }
 }
 

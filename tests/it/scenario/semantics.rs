@@ -162,7 +162,9 @@ by = \"-5s\"
     assert_eq!(reach.direction, Direction::Outgoing);
     assert_eq!(faults[0].name, "cut active-namenode");
     assert_eq!((&faults[0].until, faults[0].when.after), (&End::After(secs(50)), secs(60)));
-    let Trigger::Mark { nth: 2, by: Some(by), .. } = &faults[1].when.trigger else { panic!() };
+    let Trigger::Tracepoint { nth: 2, by: Some(by), .. } = &faults[1].when.trigger else {
+        panic!()
+    };
     assert_eq!(*by, role("namenode"));
     assert!(matches!(&faults[1].until, End::On(when) if when.trigger.by().is_none()));
     assert_eq!((&faults[2].kind, &faults[2].until), (&Kind::Stop, &End::Never));

@@ -87,7 +87,7 @@ fn registered_names_and_hashes_are_unique() {
         ("size", registry.sizes().map(|size| size.name).collect()),
         ("selector", registry.selectors().map(|selector| selector.name).collect()),
         ("command", registry.commands().map(|command| command.name).collect()),
-        ("plant", registry.bugs().map(|bug| bug.name).collect()),
+        ("bug", registry.bugs().map(|bug| bug.name).collect()),
     ] {
         unique(what, names.iter().map(|name| (*name, *name)), &mut problems);
     }

@@ -62,7 +62,7 @@ fn every_bug_is_tested_and_documented() {
             names.any(|test| test.contains(bug.name) || test.contains(&constant))
         });
         if !tested {
-            problems.push(format!("no test names the plant {}", bug.name));
+            problems.push(format!("no test names the bug {}", bug.name));
         }
     }
     assert_no_problems(&problems);

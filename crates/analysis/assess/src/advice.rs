@@ -113,7 +113,7 @@ impl Search<'_> {
         let remaining = revision.as_ref().map_or(risks, |revision| &revision.inspection.report);
         let rules = remaining.findings.iter().map(|finding| finding.rule);
         let urgent =
-            rules.filter(|it| it.severity == Severity::Lethal || advice.causes.contains(&it.id));
+            rules.filter(|it| it.severity == Severity::Critical || advice.causes.contains(&it.id));
         advice.unfixed = urgent.map(|rule| rule.id).collect();
         let outcomes = if advice.after.is_empty() { &*before } else { &advice.after };
         advice.missing_spare =
@@ -135,7 +135,7 @@ impl Search<'_> {
         // A change may add daemons, such as ZKFCs.
         let changed = self.cluster.changed(&revision.inspection)?;
         advice.rollout = Rollout::of(&changed.design(), &advice.changes);
-        advice.is_critical = 0 < revision.inspection.report.count(Severity::Lethal);
+        advice.is_critical = 0 < revision.inspection.report.count(Severity::Critical);
         // A miss hides the guesses that decide a pass, so they are tried on the changed files too.
         if self.targets.are_set() {
             let has_single_point = changed.dependencies().1.iter().any(Impact::is_single_point);
@@ -185,12 +185,12 @@ impl Search<'_> {
             }
             let is_known = |id| count(original, id) != 0;
             let fixes_critical = original.findings.iter().any(|finding| {
-                Some(finding.rule.id) == change.fixes && finding.rule.severity == Severity::Lethal
+                Some(finding.rule.id) == change.fixes && finding.rule.severity == Severity::Critical
             });
             let mut added = revision.added_risks(&report).into_iter();
             let refused = added.find(|rule| {
                 let has_reason = self.targets.are_set() || change.fixes.is_some();
-                let is_traded = rule.severity != Severity::Lethal && has_reason;
+                let is_traded = rule.severity != Severity::Critical && has_reason;
                 // The fix of a critical risk is never withheld. What it adds is shown as a trade.
                 !(is_known(rule.id) || is_traded || fixes_critical)
             });

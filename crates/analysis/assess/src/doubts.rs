@@ -82,7 +82,7 @@ pub enum Remedy {
 /// The guesses that hide a critical finding, for `hadr check`. It judges the servers that the files
 /// show and their settings, so a guess about their placement or about another role does not count.
 pub fn of_findings(inspection: &Inspection) -> Vec<Doubt> {
-    if 0 < inspection.report.count(Severity::Lethal) {
+    if 0 < inspection.report.count(Severity::Critical) {
         return Vec::new();
     }
     let cases = guessed::default_topics(inspection).into_iter().chain(guessed::servers(inspection));
@@ -100,7 +100,7 @@ fn of_client_files(Inspection { source, scenario, .. }: &Inspection) -> Option<D
     let (words, origin) = (&source.vocabulary, Origin::Upstream);
     let findings = check(&Design { scenario, said: &said, words, origin }).findings;
     let mut written = findings.iter().filter(|finding| finding.wrote.is_some());
-    let rule = written.find(|finding| finding.rule.severity == Severity::Lethal)?.rule;
+    let rule = written.find(|finding| finding.rule.severity == Severity::Critical)?.rule;
     Some(Doubt {
         reason: "files without shared edits are taken for a client's",
         case: "the same settings on the servers".to_string(),
@@ -169,7 +169,7 @@ fn critical(inspection: &Inspection) -> Option<Difference> {
     let mut findings = inspection.report.findings.iter();
     // Servers that the files do not list may well have files of their own.
     let rule =
-        findings.find(|it| it.rule.severity == Severity::Lethal && !lacks_directory(it))?.rule;
+        findings.find(|it| it.rule.severity == Severity::Critical && !lacks_directory(it))?.rule;
     Some(Difference::Critical { rule: rule.id, title: rule.title })
 }
 
@@ -183,7 +183,7 @@ pub(crate) struct Answer<'a> {
 impl Answer<'_> {
     /// Whether neither a critical finding nor a miss rules out a pass.
     fn claims_pass(&self, inspection: &Inspection) -> bool {
-        inspection.report.count(Severity::Lethal) == 0
+        inspection.report.count(Severity::Critical) == 0
             && meets(self.outcomes, &self.targets) != Some(false)
     }
 }
@@ -230,7 +230,7 @@ impl<'a> Variants<'a> {
     /// At most one doubt for each guess.
     pub(crate) fn doubts(&mut self, answer: &Answer<'_>) -> Result<Vec<Doubt>, Error> {
         let inspection = self.cluster.inspection;
-        let is_clean = inspection.report.count(Severity::Lethal) == 0;
+        let is_clean = inspection.report.count(Severity::Critical) == 0;
         let mut doubts = Vec::from_iter(of_client_files(inspection).filter(|_| is_clean));
         for variant in &mut self.all {
             let difference = match variant.case.variation {

@@ -27,7 +27,7 @@ const REPLICAS: usize = 3;
 /// The fix of a finding, if it can be pasted as it is. One that is critical, or that `is_cause` of
 /// one of the worst failures, needs no simulation of its own.
 pub(crate) fn fix(design: &Design<'_>, finding: &Finding, is_cause: bool) -> Option<Change> {
-    let is_urgent = is_cause || finding.rule.severity == Severity::Lethal;
+    let is_urgent = is_cause || finding.rule.severity == Severity::Critical;
     let simulated = finding.drill.as_ref().filter(|_| is_urgent || finding.proof.is_some());
     let sets = simulated.and_then(proven_fix);
     let (mut edits, caution) = match (nameservice_uri(design, finding), sets) {

@@ -170,7 +170,7 @@ impl Inspection {
 
     /// Simulates the host's files with the most critical findings, so that the figures show them.
     pub fn of_worst_copy(self) -> Result<Inspection, Diagnostic> {
-        let critical = |report: &CheckReport| count_mistakes(&report.findings, Severity::Lethal);
+        let critical = |report: &CheckReport| count_mistakes(&report.findings, Severity::Critical);
         let Some(import) = self.source.import.as_ref().filter(|it| !copies(it).is_empty()) else {
             return Ok(self);
         };
@@ -250,7 +250,7 @@ impl Inspection {
         let ((scenario, said), words) = (&self.source.load(&[])?, &self.source.vocabulary);
         let kept = check(&Design { scenario, said, words, origin: Origin::Scenario }).findings;
         let findings = self.report.findings.iter();
-        let critical = findings.filter(|it| it.rule.severity == Severity::Lethal);
+        let critical = findings.filter(|it| it.rule.severity == Severity::Critical);
         Ok(critical.filter(|finding| kept.iter().all(|kept| kept.rule != finding.rule)).collect())
     }
 }

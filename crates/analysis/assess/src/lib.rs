@@ -324,7 +324,7 @@ impl ClusterAssessment<'_> {
         if self.is_interim {
             return None;
         }
-        let is_critical = 0 < self.risks.count(Severity::Lethal);
+        let is_critical = 0 < self.risks.count(Severity::Critical);
         let mut results = vec![self.evaluate(&self.outcomes, &self.doubts, is_critical)];
         results.extend(self.dr.as_ref().map(DrStudy::passes));
         all_hold(&results)

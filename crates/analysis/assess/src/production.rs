@@ -67,7 +67,7 @@ pub fn gaps(
         || !inventory.contradictions.is_empty()
         || coverage.undecided(Bearing::Figures).next().is_some();
     let critical =
-        inspection.report.findings.iter().find(|it| it.rule.severity == Severity::Lethal);
+        inspection.report.findings.iter().find(|it| it.rule.severity == Severity::Critical);
     let placement = inventory.guesses.iter().find(|guess| guess.role.is_none());
 
     let mut variants = Variants::of(&cluster, simulator);

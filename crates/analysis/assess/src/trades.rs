@@ -13,7 +13,7 @@ use super::outcome::Outcome;
 
 pub(crate) fn new_risk(rule: &Rule) -> Phrase {
     let title = chinese::title(rule);
-    match rule.severity == Severity::Lethal {
+    match rule.severity == Severity::Critical {
         true => phrase!("new critical risk: {title}", "新的严重风险：{title}", title),
         false => phrase!("new warning: {title}", "新的警告：{title}", title),
     }

@@ -161,7 +161,7 @@ pub struct ResourceSummary {
     /// The grade of each of those runs.
     pub by_run: Vec<u8>,
     /// The longest dual-active period in any run.
-    pub dual_belief_most: SimDuration,
+    pub dual_active_most: SimDuration,
     /// Some run ended while still dual active.
     pub dual_is_open: bool,
     /// The first seed with the worst grade. `None` without a split brain.
@@ -433,7 +433,7 @@ fn service(by_level: ByLevel<&[Record]>, name: &str) -> ServiceSummary {
 const FLAGGED_MIN: SimDuration = SimDuration::from_secs(60);
 
 fn is_intermittent(ServiceRecord { measure, .. }: &ServiceRecord) -> bool {
-    let unnoticed = measure.noticeable.times(measure.outages.len() as u64);
+    let unnoticed = measure.outage_threshold.times(measure.outages.len() as u64);
     let rto = measure.rto.span();
     !measure.damaged && FLAGGED_MIN <= rto && (measure.unavailable + unnoticed).times(2) < rto
 }
@@ -495,8 +495,8 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
             grades: grades.map(share),
             by_run: counted_runs(records).map(grade).collect(),
             dual_is_open: own.clone().any(|resource| resource.found.dual_is_open),
-            dual_belief_most: own
-                .map(|resource| resource.found.dual_belief)
+            dual_active_most: own
+                .map(|resource| resource.found.dual_active)
                 .max()
                 .unwrap_or_default(),
             shown_by: records.iter().find(reached).map(|record| record.seed),

@@ -14,7 +14,7 @@ pub enum Severity {
     Warning,
     /// Critical: the configuration cannot work, or one ordinary failure loses acknowledged data or
     /// causes an outage that needs an operator.
-    Lethal,
+    Critical,
 }
 
 /// The metadata of a check rule.

@@ -386,7 +386,7 @@ fn outage(service: Option<&ServiceRecord>) -> (bool, String) {
 
 /// Detects two simultaneously active processes. `one` and `two` describe the two outcomes.
 fn dual_active(record: &Record, (one, two): (&str, &str)) -> (bool, String) {
-    let both = record.split_brain.iter().map(|resource| resource.found.dual_belief);
+    let both = record.split_brain.iter().map(|resource| resource.found.dual_active);
     match both.max().filter(|longest| !longest.is_zero()) {
         None => (false, one.to_string()),
         Some(longest) => (true, format!("{two} for {} s", seconds(longest))),

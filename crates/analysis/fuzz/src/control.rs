@@ -18,9 +18,9 @@ const SIGNIFICANCE: f64 = 0.01;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Coincidence {
     /// Without the injected bugs.
-    pub honest: Count,
+    pub without_bugs: Count,
     /// With the injected bugs.
-    pub planted: Count,
+    pub with_bugs: Count,
 }
 
 /// Runs the case on the seeds after `seed`, without and with the injected bugs. Returns `None` if
@@ -44,7 +44,7 @@ pub fn coincidence(
     let with_bugs = count(with_bugs)?;
     let is_worse =
         without_bugs.seen < with_bugs.seen && fisher(without_bugs, with_bugs) < SIGNIFICANCE;
-    Ok((!is_worse).then_some(Coincidence { honest: without_bugs, planted: with_bugs }))
+    Ok((!is_worse).then_some(Coincidence { without_bugs, with_bugs }))
 }
 
 #[cfg(test)]
@@ -57,7 +57,7 @@ mod tests {
         let pool = Pool::of(None);
         let seen = |without_bugs: fn(u64) -> bool, with_bugs: fn(u64) -> bool| {
             let both = coincidence(0, [&without_bugs, &with_bugs], &pool).unwrap();
-            both.map(|both| (both.honest.seen, both.planted.seen))
+            both.map(|both| (both.without_bugs.seen, both.with_bugs.seen))
         };
         assert_eq!(seen(|seed| seed % 10 == 3, |seed| seed.is_multiple_of(8)), Some((3, 4)));
         assert_eq!(seen(|seed| seed != 0, |seed| seed == 0), Some((32, 0)));

@@ -158,7 +158,7 @@ impl<'a> CaseRunner<'a> {
             let step = hit.and_then(|hit| hit.step);
             let (Trigger::Clock, Some(step)) = (&fault.when.trigger, step) else { continue };
             let mark = step.mark.to_string();
-            let trigger = Trigger::Mark { mark, nth: step.nth, by: None };
+            let trigger = Trigger::Tracepoint { mark, nth: step.nth, by: None };
             for after in [SimDuration::ZERO, at.since(step.at)] {
                 let when = When { trigger: trigger.clone(), ..When::at(after) };
                 let mut plan = case.plan.clone();

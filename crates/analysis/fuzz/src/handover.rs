@@ -9,7 +9,7 @@ use crate::FuzzReport;
 pub const HANDOVER: &str = "external/leader:changed";
 
 pub(super) fn count(run: &CheckedRun, report: &mut FuzzReport) {
-    let step = Trigger::Mark { mark: HANDOVER.to_string(), nth: 1, by: None };
+    let step = Trigger::Tracepoint { mark: HANDOVER.to_string(), nth: 1, by: None };
     if run.behaviour.has_step(&step) {
         *report.reached.entry(HANDOVER).or_default() += 1;
     }

@@ -105,7 +105,7 @@ pub struct AbortedRun {
     /// The faults, excluding the final recovery step.
     pub plan: Vec<Fault>,
     /// Whether it was the control run without injected bugs.
-    pub is_unplanted: bool,
+    pub is_without_bugs: bool,
     /// The panic message and its attribution.
     pub panicked: Panicked,
     /// The violating runs found in earlier branches.
@@ -117,7 +117,7 @@ impl AbortedRun {
         AbortedRun {
             seed,
             plan: plan.to_vec(),
-            is_unplanted: false,
+            is_without_bugs: false,
             panicked,
             breaking: Vec::new(),
         }
@@ -332,7 +332,7 @@ impl Search<'_> {
         for step in &self.palette.steps {
             if coverage.has_step(step) && !reached.steps.contains(step) {
                 reached.steps.push(step.clone());
-                if let Trigger::Mark { mark, .. } = step {
+                if let Trigger::Tracepoint { mark, .. } = step {
                     reached.crash_points.push(mark.clone());
                 }
             }
@@ -434,7 +434,7 @@ impl Search<'_> {
             let result = catch_panic(seed, plan, || trunk.fork(plan).finish_checked())?;
             let fails_without_bugs = !result.violations.is_empty()
                 && catch_panic(seed, plan, || self.control_fails(seed, plan))
-                    .map_err(|aborted| AbortedRun { is_unplanted: true, ..aborted })?;
+                    .map_err(|aborted| AbortedRun { is_without_bugs: true, ..aborted })?;
             let (plan, is_costly, diagnosis) = (plan.clone(), events_max < result.events, None);
             Ok((
                 nth,

@@ -132,7 +132,7 @@ fn branches_after(run: &Trial, faults: &[Fault]) -> Vec<Branch> {
         let until = step.at.since(run.zero);
         let at = SimDuration::from_micros((until.as_nanos() / 1_000).saturating_sub(1));
         let window = Window { since: at, before: None };
-        let trigger = Trigger::Mark { mark: step.mark.to_string(), nth: 1, by: None };
+        let trigger = Trigger::Tracepoint { mark: step.mark.to_string(), nth: 1, by: None };
         let when = When { trigger, window, ..When::at(SimDuration::ZERO) };
         let more = faults.iter().map(|fault| {
             // Random values are addressed by fault name, so the name must be unique and stable.

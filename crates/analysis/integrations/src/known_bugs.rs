@@ -63,7 +63,7 @@ mod tests {
             "config.hdfs.profile=hadoop-3.4".to_string(),
             "config.zookeeper.profile=zookeeper-3.8".to_string(),
         ]);
-        let fixed = Scenario { plants: fixes(&of_design(&release)), ..release.clone() };
+        let fixed = Scenario { injected_bugs: fixes(&of_design(&release)), ..release.clone() };
         let space = patched.fault_space(&vocabulary);
 
         let digests = |design: Scenario| {

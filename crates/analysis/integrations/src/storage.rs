@@ -13,7 +13,7 @@ pub(crate) const TEMPORARY: Rule = Rule {
 };
 pub(crate) const EPHEMERAL: Rule = Rule {
     id: "disks/ephemeral-storage",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a server's data is deleted with its container",
     because: "an emptyDir, a tmpfs and a container's own file system start empty whenever a pod is \
               evicted, updated or moved to another node",

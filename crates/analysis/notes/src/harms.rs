@@ -127,7 +127,7 @@ fn job_note(records: &[Record]) -> Option<Note> {
 /// A design that serves old data has no outage, and would otherwise look the better one.
 fn staleness(records: &[Record]) -> Option<Note> {
     let services = records.iter().flat_map(|record| &record.services);
-    let stale = services.filter(|one| Some(one.measure.noticeable) < one.measure.staleness);
+    let stale = services.filter(|one| Some(one.measure.outage_threshold) < one.measure.staleness);
     let worst = stale.max_by_key(|service| service.measure.staleness)?;
     let (service, age) = (service_label(&worst.name), Phrase::rounded(worst.measure.staleness?));
     let text = phrase!(

@@ -123,7 +123,7 @@ pub struct Estimate {
 /// The length below which an outage can go unnoticed: the gap between requests plus the latency
 /// threshold, rounded up to whole seconds.
 pub fn resolution(measure: &ServiceMeasure) -> SimDuration {
-    let hidden = measure.noticeable + measure.resolution.unwrap_or_default();
+    let hidden = measure.outage_threshold + measure.resolution.unwrap_or_default();
     SimDuration::from_secs(hidden.as_millis().div_ceil(1_000).max(1))
 }
 

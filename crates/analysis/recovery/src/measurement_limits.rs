@@ -109,7 +109,7 @@ fn fault_times(record: &Record) -> impl Iterator<Item = SimTime> {
 /// A hung request becomes bad after one threshold, and its outage is attributed to the last fault
 /// within another. Downtime is a sum, so the errors of all outages add up.
 fn earlier_onsets(record: &Record, service: &ServiceRecord) -> SimDuration {
-    let reach = service.measure.noticeable.times(2);
+    let reach = service.measure.outage_threshold.times(2);
     let onsets = BTreeSet::from_iter(service.measure.outages.iter().map(|outage| outage.onset));
     let errors = onsets.into_iter().filter_map(|onset| {
         fault_times(record).map(|at| elapsed(at, onset)).filter(|gap| *gap <= reach).max()

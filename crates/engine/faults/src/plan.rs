@@ -117,7 +117,7 @@ pub enum Trigger {
     /// All other faults have ended, except those with this same trigger.
     OthersOver,
     /// The n-th hit of a tracepoint after the warm-up.
-    Mark {
+    Tracepoint {
         /// Its registered name.
         mark: String,
         /// Counted from 1.
@@ -218,7 +218,7 @@ impl Trigger {
         match self {
             Trigger::Clock => Trigger::Clock,
             Trigger::OthersOver => Trigger::OthersOver,
-            Trigger::Mark { mark, by, .. } => Trigger::Mark { mark, nth: count, by },
+            Trigger::Tracepoint { mark, by, .. } => Trigger::Tracepoint { mark, nth: count, by },
             Trigger::Step { mark, effects, .. } => Trigger::Step { mark, nth: count, effects },
             Trigger::RoleClaimed { role, by, .. } => Trigger::RoleClaimed { role, nth: count, by },
             Trigger::RoleLost { role, by, .. } => Trigger::RoleLost { role, nth: count, by },
@@ -230,7 +230,7 @@ impl Trigger {
     pub const fn count(&self) -> u32 {
         match self {
             Trigger::Clock | Trigger::OthersOver => 1,
-            Trigger::Mark { nth, .. }
+            Trigger::Tracepoint { nth, .. }
             | Trigger::Step { nth, .. }
             | Trigger::RoleClaimed { nth, .. }
             | Trigger::RoleLost { nth, .. }
@@ -242,7 +242,7 @@ impl Trigger {
     pub const fn by(&self) -> Option<&Group> {
         match self {
             Trigger::Clock | Trigger::OthersOver | Trigger::Step { .. } => None,
-            Trigger::Mark { by, .. }
+            Trigger::Tracepoint { by, .. }
             | Trigger::RoleClaimed { by, .. }
             | Trigger::RoleLost { by, .. }
             | Trigger::Noted { by, .. } => by.as_ref(),

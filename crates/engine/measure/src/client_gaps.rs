@@ -73,15 +73,16 @@ impl Tracker {
         let slowest = self.clients.values().map(|client| client.longest).max().unwrap_or_default();
         let longest = |client: Client| {
             let open = end.since(client.last_ack);
-            let is_late = client.waiting_since.is_some_and(|at| at + service.noticeable < end);
+            let is_late =
+                client.waiting_since.is_some_and(|at| at + service.outage_threshold < end);
             // A client that is only slow has had such gaps before. If it keeps waiting out
             // timeouts, the run may end during any of them, so other clients' gaps count too.
             let usual = match stability < client.longest {
-                true => slowest + service.noticeable,
+                true => slowest + service.outage_threshold,
                 false => client.longest,
             };
             let is_stuck = is_late && usual < open;
-            let covers_outage = service.rto.span() <= open + service.noticeable;
+            let covers_outage = service.rto.span() <= open + service.outage_threshold;
             if service.rto.censored() && (is_stuck || covers_outage) {
                 SimDuration::MAX
             } else {
@@ -134,7 +135,7 @@ mod tests {
         let setup = crate::Setup::new(1, 0);
         let mut service = crate::Measures::new(&setup).finish(at(220)).services.remove(0);
         service.rto = crate::Rto::LongerThan(s(220));
-        service.noticeable = s(1);
+        service.outage_threshold = s(1);
 
         let never = SimDuration::MAX;
         assert_eq!(tracker.finish(at(220), &service, s(30)), [s(100), s(120), never, never]);

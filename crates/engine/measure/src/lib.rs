@@ -43,7 +43,7 @@ pub struct Setup {
     /// last one.
     pub stability: SimDuration,
     /// Minimum latency threshold for an outage.
-    pub noticeable_min: SimDuration,
+    pub outage_threshold_min: SimDuration,
     /// A fixed onset for every outage, instead of the most recent fault. What comes before it is no
     /// part of any outage.
     pub measure_from: Option<SimTime>,
@@ -61,7 +61,7 @@ impl Setup {
             services,
             resources,
             stability: SimDuration::from_secs(30),
-            noticeable_min: SimDuration::from_secs(1),
+            outage_threshold_min: SimDuration::from_secs(1),
             measure_from: None,
             counts_from_outage: false,
             since: SimTime::START,
@@ -92,7 +92,8 @@ pub struct Measures {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ServiceMeasure {
     /// The latency threshold above which a request is bad.
-    pub noticeable: SimDuration,
+    #[serde(rename = "noticeable")]
+    pub outage_threshold: SimDuration,
     /// Every outage, in order of time.
     pub outages: Vec<Outage>,
     /// The RTO of the longest outage, or zero if there was none.

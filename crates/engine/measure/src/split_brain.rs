@@ -36,8 +36,9 @@ pub struct Occurrence {
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SplitBrain {
     /// Total time during which two or more processes were active.
-    pub dual_belief: SimDuration,
-    /// Whether the dual-active state lasted to the end of the run, making `dual_belief` a lower
+    #[serde(rename = "dual_belief")]
+    pub dual_active: SimDuration,
+    /// Whether the dual-active state lasted to the end of the run, making `dual_active` a lower
     /// bound.
     #[serde(default)]
     pub dual_is_open: bool,
@@ -246,7 +247,7 @@ impl Tracker {
 
     pub(super) fn finish(mut self, end: SimTime) -> SplitBrain {
         if let Some(since) = self.dual_since.take() {
-            self.result.dual_belief += end.max(since).since(since);
+            self.result.dual_active += end.max(since).since(since);
             self.result.dual_is_open = true;
         }
         self.result
@@ -305,7 +306,7 @@ impl Tracker {
                 self.record_grade(1, entry.at, evidence);
             }
             (Some(since), false) => {
-                self.result.dual_belief += entry.at.since(since);
+                self.result.dual_active += entry.at.since(since);
                 self.dual_since = None;
             }
             (None, false) | (Some(_), true) => {}
@@ -400,12 +401,12 @@ mod tests {
     fn dual_active_is_grade_one_and_timed() {
         use Step::{Claims, Dies};
         let result = measure(&[(1, NN1, Claims), (10, NN2, Claims), (25, NN1, Dies)]);
-        assert_eq!((result.grade(), result.dual_belief), (1, SimDuration::from_secs(15)));
+        assert_eq!((result.grade(), result.dual_active), (1, SimDuration::from_secs(15)));
         let endless = measure(&[(1, NN1, Claims), (10, NN2, Claims)]);
         assert_eq!([result.dual_is_open, endless.dual_is_open], [false, true]);
         assert_eq!(result.first[0].as_ref().expect("moment").evidence, [EventId(1), EventId(10)]);
         let to_the_end = measure(&[(1, NN1, Claims), (10, NN2, Claims)]);
-        assert_eq!(to_the_end.dual_belief, SimDuration::from_secs(90));
+        assert_eq!(to_the_end.dual_active, SimDuration::from_secs(90));
     }
 
     #[test]

@@ -181,7 +181,8 @@ pub(super) fn assemble(
 
     let population = Population::new(placed);
     let mut names = Names::default();
-    let mut build = Build::new(&population, seed, &scenario.plants, &scenario.sizes, &mut names);
+    let mut build =
+        Build::new(&population, seed, &scenario.injected_bugs, &scenario.sizes, &mut names);
     programs::provide(&mut build, registry);
     for load in &scenario.loads {
         build.service(&load.service);
@@ -192,7 +193,7 @@ pub(super) fn assemble(
         model_lease = model_lease.max(model.lease());
         world.install(placed.process, decorate(model, placed, &population));
     }
-    let mut bugs = scenario.plants.iter().filter(|bug| !bug.starts_with(FIX));
+    let mut bugs = scenario.injected_bugs.iter().filter(|bug| !bug.starts_with(FIX));
     if let Some(bug) = bugs.find(|bug| is_absent(bug, &population, registry)) {
         return Err(format!("cannot inject {bug}: this design does not run the affected system"));
     }

@@ -212,7 +212,7 @@ impl Coverage {
     /// Whether any process took the step that `trigger` waits for.
     pub fn has_step(&self, trigger: &Trigger) -> bool {
         let step = match trigger {
-            Trigger::Mark { mark, .. } | Trigger::Step { mark, .. } => {
+            Trigger::Tracepoint { mark, .. } | Trigger::Step { mark, .. } => {
                 return self.hit_counts.contains_key(&Tracepoint::named(mark));
             }
             Trigger::RoleClaimed { role, .. } => CLAIMED + *role as u64,

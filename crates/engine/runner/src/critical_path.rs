@@ -72,7 +72,7 @@ impl PathAnalyser<'_> {
         let mut path = self.world.critical_path(end, outage.onset);
         end_at(outage.to, &mut path.stretches);
         for hung in [outage.failed_by, outage.slowest_by].into_iter().flatten() {
-            self.replace_idle_period(hung, measure.noticeable, &mut path);
+            self.replace_idle_period(hung, measure.outage_threshold, &mut path);
         }
         Some(path)
     }
@@ -165,7 +165,8 @@ impl PathAnalyser<'_> {
             let mut rest = &phase.stretches[..];
             while let Some(first) = rest.first() {
                 let run;
-                (run, rest) = rest.split_at(self.idle_prefix_len(rest, measure.noticeable).max(1));
+                (run, rest) =
+                    rest.split_at(self.idle_prefix_len(rest, measure.outage_threshold).max(1));
                 let (from, to) = (first.from, run[run.len() - 1].to);
                 // Ignore minor idle periods between timeouts, which would fragment the phase.
                 let matters = *first == phase.stretches[0] || phase.span <= to.since(from).times(2);

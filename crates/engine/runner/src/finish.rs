@@ -325,7 +325,7 @@ impl Session {
         let waited = first_request.since(SimTime::START + self.scenario.run.warm_up);
         let name = &self.names.services[service.0 as usize];
         let mut loads = self.scenario.loads.iter().filter(|load| load.service == *name);
-        self.scenario.run.noticeable < waited
+        self.scenario.run.outage_threshold < waited
             && loads.any(|load| {
                 let (Arrival::Open { mean_gap: gap } | Arrival::Closed { pace: gap }) =
                     load.arrival;

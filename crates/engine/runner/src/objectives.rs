@@ -188,7 +188,7 @@ fn evaluate(
     };
     let is_too_sparse = |ServiceRecord { name, measure, .. }: &ServiceRecord| {
         let hides_miss =
-            |gap: SimDuration| measure.noticeable < gap && bound.high < Some(gap.as_nanos());
+            |gap: SimDuration| measure.outage_threshold < gap && bound.high < Some(gap.as_nanos());
         objective.measure == Measure::ServiceRto
             && name == objective.service.as_deref().unwrap_or(default_service)
             && measure.resolution.is_none_or(hides_miss)
@@ -393,7 +393,7 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         }
         Measure::DualActive if found().any(|brain| brain.dual_is_open) => Some(None),
         Measure::DualActive => {
-            span(Some(found().map(|brain| brain.dual_belief).max().unwrap_or_default()))
+            span(Some(found().map(|brain| brain.dual_active).max().unwrap_or_default()))
         }
         Measure::StaleReads => sum(&mut found().map(|brain| brain.stale_reads)),
         Measure::ConflictingWrites => sum(&mut found().map(|brain| brain.conflicting_writes)),

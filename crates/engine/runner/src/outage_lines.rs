@@ -44,7 +44,9 @@ fn service_lines(record: &Record, service: &ServiceRecord) -> Vec<TimelineLine> 
             };
             line(outage.from, text.to_owned());
         }
-        if let Some(last) = last.filter(|last| last.to + service.measure.noticeable < outage.to) {
+        if let Some(last) =
+            last.filter(|last| last.to + service.measure.outage_threshold < outage.to)
+        {
             line(last.to, format!("up again {}, but degraded", delay(record, outage, last.to)));
         }
 

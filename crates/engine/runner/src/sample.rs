@@ -42,7 +42,7 @@ pub fn record() -> Record {
     let writes = ServiceMeasure {
         damaged: false,
         served_at_end: true,
-        noticeable: ms(1_000),
+        outage_threshold: ms(1_000),
         outages: vec![outage],
         rto: outage.rto,
         worst: Some(0),
@@ -122,7 +122,7 @@ pub fn record() -> Record {
                 resource: "hdfs:ns1".into(),
                 services: vec!["hdfs-meta-write".into()],
                 found: SplitBrain {
-                    dual_belief: ms(18_000),
+                    dual_active: ms(18_000),
                     dual_is_open: false,
                     stale_reads: 12,
                     conflicting_writes: 3,

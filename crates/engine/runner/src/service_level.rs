@@ -56,7 +56,7 @@ impl Session {
                 let unknown = to.since(from) - down;
                 if to == record.ended_at {
                     level.unobserved += to.since(from);
-                } else if service.measure.noticeable < unknown {
+                } else if service.measure.outage_threshold < unknown {
                     level.unobserved += unknown;
                 }
             }

@@ -51,7 +51,7 @@ impl Scenario {
         let tracepoints = vocabulary.marks.iter().filter(|mark| mark.name != DISK_WRITE);
         let crash_points: Vec<String> = tracepoints.map(|mark| mark.name.to_string()).collect();
         let steps = crash_points.iter();
-        let steps = steps.map(|mark| Trigger::Mark { mark: mark.clone(), nth: 1, by: None });
+        let steps = steps.map(|mark| Trigger::Tracepoint { mark: mark.clone(), nth: 1, by: None });
         let events = vocabulary.notes.iter().map(|note| EventName::named(note.name));
         let events = events.map(|note| Trigger::Noted { note, nth: 1, by: None });
         let claims = Role::ALL.map(|role| Trigger::RoleClaimed { role, nth: 1, by: None });

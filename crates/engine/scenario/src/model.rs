@@ -55,7 +55,7 @@ pub struct Scenario {
     /// Whether the clients also call less often while nothing changes. Likewise.
     pub is_quiet: bool,
     /// Names of the known bugs to inject.
-    pub plants: Vec<String>,
+    pub injected_bugs: Vec<String>,
     /// Present in files written by the fuzzer.
     pub finding: Option<Finding>,
 }
@@ -92,7 +92,7 @@ pub struct RunTiming {
     pub stability: SimDuration,
     /// The latency above which a client counts as unserved. Raised to three times the fault-free
     /// latency if that is higher.
-    pub noticeable: SimDuration,
+    pub outage_threshold: SimDuration,
 }
 
 /// Hosts, processes and network links.

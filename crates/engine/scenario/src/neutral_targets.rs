@@ -104,7 +104,7 @@ fn groups_mut(fault: &mut Fault) -> Vec<&mut Group> {
     let end = if let End::On(when) = &mut fault.until { Some(&mut when.trigger) } else { None };
     for trigger in end.into_iter().chain([&mut fault.when.trigger]) {
         match trigger {
-            Trigger::Mark { by, .. }
+            Trigger::Tracepoint { by, .. }
             | Trigger::RoleClaimed { by, .. }
             | Trigger::RoleLost { by, .. }
             | Trigger::Noted { by, .. } => groups.extend(by),

@@ -241,7 +241,7 @@ fn trigger(when: &When, vocabulary: &Vocabulary) -> Fields {
     let (mut fields, nth, by) = match &when.trigger {
         Trigger::Clock => (Vec::new(), 1, None),
         Trigger::OthersOver => (vec![("over", Value::from("others"))], 1, None),
-        Trigger::Mark { mark, nth, by } => {
+        Trigger::Tracepoint { mark, nth, by } => {
             (vec![("tracepoint", Value::from(mark))], *nth, by.as_ref())
         }
         Trigger::Step { mark, nth, effects } => {
@@ -282,14 +282,14 @@ pub struct FindingFile<'a> {
     /// The original scenario and its overrides, as produced by `overlay`.
     pub head: &'a str,
     /// Whether known bugs were injected.
-    pub is_planted: bool,
+    pub has_injected_bugs: bool,
     pub faults: &'a [Fault],
     pub finding: &'a Finding,
 }
 
 /// Formats a finding as an ordinary scenario file that `hadr replay` can check.
 pub fn finding_file(finding_file: &FindingFile<'_>, vocabulary: &Vocabulary) -> String {
-    let FindingFile { about, head, is_planted, faults, finding } = finding_file;
+    let FindingFile { about, head, has_injected_bugs, faults, finding } = finding_file;
     let mut out = String::new();
     let mut line = |words: String| {
         out.push_str(&words);
@@ -302,7 +302,7 @@ pub fn finding_file(finding_file: &FindingFile<'_>, vocabulary: &Vocabulary) -> 
     }
     line(format!("{head}\n{}", tables(faults, vocabulary)));
     // An injected bug should keep failing. Any other finding should pass once it is fixed.
-    let verdict = if *is_planted { "violated" } else { "passed" };
+    let verdict = if *has_injected_bugs { "violated" } else { "passed" };
     line(format!("[expect]\nseeds = 1\nverdict = \"{verdict}\"\n\n[finding]"));
     line(format!("property = {}", text(&finding.property)));
     line(format!("seed = {}", finding.seed));

@@ -34,7 +34,7 @@ pub struct Vocabulary {
     /// Classes of files that can be wiped separately.
     pub parts: Vec<PartSpec>,
     /// Injectable bugs.
-    pub plants: Vec<NameInfo>,
+    pub bugs: Vec<NameInfo>,
     /// Derived from `sections`, which must not change after the first lookup of a key.
     pub key_index: KeyIndex,
 }
@@ -228,7 +228,7 @@ impl Vocabulary {
                 })
                 .collect(),
             parts: registry.parts().copied().collect(),
-            plants: registry.bugs().map(|bug| info(bug.name, bug.meaning)).collect(),
+            bugs: registry.bugs().map(|bug| info(bug.name, bug.meaning)).collect(),
             key_index: KeyIndex::default(),
         }
     }

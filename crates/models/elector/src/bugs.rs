@@ -12,7 +12,7 @@ pub const BUGS: [Bug<Rules>; 6] = [
         difficulty: Difficulty::F2,
         meaning: "a ZKFC handles a callback from an expired ZooKeeper session as if it came from \
                   the new session, and exits",
-        plant: |rules| {
+        inject: |rules| {
             rules.knows_clients_apart = false;
             rules.outlives_sessions = false;
         },
@@ -23,14 +23,14 @@ pub const BUGS: [Bug<Rules>; 6] = [
         difficulty: Difficulty::F1,
         meaning: "a ZKFC retries graceful fencing 45 times against an unreachable host before it \
                   runs the fencing methods",
-        plant: |rules| rules.asks_briefly = false,
+        inject: |rules| rules.asks_briefly = false,
     },
     Bug {
         name: "HADOOP-9220",
         entry: "H40",
         difficulty: Difficulty::F1,
         meaning: "a ZKFC that joins the election twice finds its own lock and demotes its NameNode",
-        plant: |rules| rules.joins_once = false,
+        inject: |rules| rules.joins_once = false,
     },
     Bug {
         name: "HADOOP-9459",
@@ -38,7 +38,7 @@ pub const BUGS: [Bug<Rules>; 6] = [
         difficulty: Difficulty::F2,
         meaning: "after session expiry, a ZKFC joins the election before its NameNode has ever \
                   been healthy, and writes an empty breadcrumb znode",
-        plant: |rules| rules.joins_with_data = false,
+        inject: |rules| rules.joins_with_data = false,
     },
     Bug {
         name: "HADOOP-10251",
@@ -46,7 +46,7 @@ pub const BUGS: [Bug<Rules>; 6] = [
         difficulty: Difficulty::F2,
         meaning: "the ZKFC that holds the lock does not detect that its NameNode was transitioned \
                   to standby externally",
-        plant: |rules| rules.verifies_role = false,
+        inject: |rules| rules.verifies_role = false,
     },
     Bug {
         name: "HDFS-2949",
@@ -54,6 +54,6 @@ pub const BUGS: [Bug<Rules>; 6] = [
         difficulty: Difficulty::F1,
         meaning: "haadmin makes a NameNode active without checking whether another one is already \
                   active",
-        plant: |rules| rules.asks_others = false,
+        inject: |rules| rules.asks_others = false,
     },
 ];

@@ -23,20 +23,20 @@ pub(crate) const BUGS: [Bug<Rules>; 3] = [
         entry: "B01",
         difficulty: Difficulty::F1,
         meaning: "an expired RegionServer can roll to a new WAL file, which is never split",
-        plant: |rules| rules.renames_wal_directory = false,
+        inject: |rules| rules.renames_wal_directory = false,
     },
     Bug {
         name: "HBASE-23594",
         entry: "B02",
         difficulty: Difficulty::F2,
         meaning: "a crash procedure assigns a region that has already moved",
-        plant: |rules| rules.rechecks_location = false,
+        inject: |rules| rules.rechecks_location = false,
     },
     Bug {
         name: "HBASE-28366",
         entry: "B03",
         difficulty: Difficulty::F2,
         meaning: "a late report puts an expired RegionServer back among the online servers",
-        plant: |rules| rules.rejects_late_reports = false,
+        inject: |rules| rules.rejects_late_reports = false,
     },
 ];

@@ -27,7 +27,7 @@ pub(super) const BUGS: [Bug<ObserverOptions>; 1] = [Bug {
     entry: "H32",
     difficulty: Difficulty::F1,
     meaning: "a new client reads from an observer without msync and misses other clients' writes",
-    plant: |rules| rules.syncs_first = false,
+    inject: |rules| rules.syncs_first = false,
 }];
 
 /// How a client finds the active NameNode.

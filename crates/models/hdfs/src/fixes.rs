@@ -8,8 +8,8 @@ use crate::namenode::options::Options;
 use crate::protocol::namenode::{self, blocks};
 use crate::protocol::qjm;
 
-const fn fix<R>(name: &'static str, meaning: &'static str, plant: fn(&mut R)) -> Bug<R> {
-    Bug { name, entry: "", difficulty: Difficulty::F2, meaning, plant }
+const fn fix<R>(name: &'static str, meaning: &'static str, inject: fn(&mut R)) -> Bug<R> {
+    Bug { name, entry: "", difficulty: Difficulty::F2, meaning, inject }
 }
 
 /// Applies the fixes that the run asks for.

@@ -27,7 +27,7 @@ pub const BUGS: [Bug<Rules>; 3] = [
         entry: "V01",
         difficulty: Difficulty::F0,
         meaning: "the next event ID is read without a lock, so two Metastores issue the same ID",
-        plant: |rules| rules.locks_sequence = false,
+        inject: |rules| rules.locks_sequence = false,
     },
     Bug {
         name: "HIVE-29186",
@@ -35,7 +35,7 @@ pub const BUGS: [Bug<Rules>; 3] = [
         difficulty: Difficulty::F1,
         meaning: "a starting Metastore revokes compactions from all workers on its host, although \
                   they are still running",
-        plant: |rules| rules.spares_local_workers = false,
+        inject: |rules| rules.spares_local_workers = false,
     },
     Bug {
         name: "HIVE-29720",
@@ -43,6 +43,6 @@ pub const BUGS: [Bug<Rules>; 3] = [
         difficulty: Difficulty::F2,
         meaning: "a Metastore that fails to join the housekeeping leader election never retries, \
                   but keeps serving",
-        plant: |rules| rules.aborts_without_election = false,
+        inject: |rules| rules.aborts_without_election = false,
     },
 ];

@@ -79,7 +79,7 @@ const KEYS: [&dyn Key; keys::ALL.len() + service_keys::ALL.len()] = {
     all
 };
 
-const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
+const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 /// The Metastore's registry entry.
 pub const SYSTEM: System = System {
@@ -137,7 +137,7 @@ pub const SYSTEM: System = System {
         },
     ]],
     commands: &[&[clients::WATCH, repl::BOOTSTRAP_COMMAND]],
-    plants: &[&PLANTS],
+    plants: &[&BUG_SPECS],
     parts: &[],
     same_files: &[],
     command_ends: &[],

@@ -204,7 +204,7 @@ const INVALIDATE: CommandSpec = CommandSpec {
     },
 };
 
-const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
+const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 fn rules(build: &Build<'_>) -> Rules {
     with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
@@ -305,7 +305,7 @@ pub const SYSTEM: System = System {
         },
     ]],
     commands: &[&[INVALIDATE]],
-    plants: &[&PLANTS],
+    plants: &[&BUG_SPECS],
     parts: &[],
     same_files: &[],
     command_ends: &[],

@@ -284,7 +284,7 @@ const SELECTORS: [SelectorSpec; 2] = [
     },
 ];
 
-const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
+const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 /// The database's registry entry.
 pub const SYSTEM: System = System {
@@ -401,7 +401,7 @@ pub const SYSTEM: System = System {
     waits: &super::server::WAITS,
     selectors: &[&SELECTORS],
     commands: &[&COMMANDS],
-    plants: &[&PLANTS],
+    plants: &[&BUG_SPECS],
     parts: &[],
     same_files: &[],
     command_ends: &[],

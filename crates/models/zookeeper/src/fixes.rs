@@ -7,8 +7,8 @@ use crate::protocol::zab::Rules;
 
 const PATCHED: Rules = Rules::V3_9;
 
-const fn fix<R>(name: &'static str, meaning: &'static str, plant: fn(&mut R)) -> Bug<R> {
-    Bug { name, entry: "", difficulty: Difficulty::F2, meaning, plant }
+const fn fix<R>(name: &'static str, meaning: &'static str, inject: fn(&mut R)) -> Bug<R> {
+    Bug { name, entry: "", difficulty: Difficulty::F2, meaning, inject }
 }
 
 pub(crate) const FIXES: [Bug<Rules>; 13] = [

@@ -247,10 +247,10 @@ pub(crate) fn server(build: &mut Build<'_>, placed: &Placed) -> Result<ZooKeeper
         options.zab.commit_log_count = count;
     }
     for bug in FIXES.iter().chain(&zab::bugs::BUGS).filter(|bug| build.is_injected(bug.name)) {
-        (bug.plant)(&mut options.rules);
+        (bug.inject)(&mut options.rules);
     }
     for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
-        (bug.plant)(&mut options.sessions);
+        (bug.inject)(&mut options.sessions);
     }
     let tree_bytes = build.size(TREE_BYTES.name);
     Ok(ZooKeeperServer::with_resources(options, &placed.config, tree_bytes))

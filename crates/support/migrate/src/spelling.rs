@@ -72,7 +72,8 @@ impl Spelling {
 /// Converts the `Debug` output of a fault to the text whose hash shard files store.
 pub fn hashed_fault(debug: &str) -> String {
     let mut text = debug
-        .replace("kind: DnsMissing", r#"kind: Admin { command: "dns-missing", arguments: [] }"#);
+        .replace("kind: DnsMissing", r#"kind: Admin { command: "dns-missing", arguments: [] }"#)
+        .replace("trigger: Tracepoint {", "trigger: Mark {");
     for alias in ALIASES {
         let field = match alias.topic {
             "commands" => "command",

@@ -12,7 +12,7 @@ use hadr_scenario::model::ProcessSpec;
 
 const TOO_FEW: Rule = Rule {
     id: "etcd/too-few-members",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "etcd cannot survive the loss of one member",
     because: "writes and linearizable reads need a majority, which is all of one or two members",
 };
@@ -30,7 +30,7 @@ const ONE_DOMAIN: Rule = Rule {
 };
 pub(super) const INVALID_TIMERS: Rule = Rule {
     id: "etcd/invalid-timers",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "etcd rejects its election timeout",
     because: "it must be at least five heartbeat intervals and at most 50 s",
 };
@@ -54,7 +54,7 @@ const NO_PRE_VOTE: Rule = Rule {
 };
 const UNSAFE_FLAG: Rule = Rule {
     id: "etcd/unsafe-flag",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "an etcd flag for recovery or testing is left on",
     because: "force-new-cluster applies at every start, and unsafe-no-fsync to every write",
 };

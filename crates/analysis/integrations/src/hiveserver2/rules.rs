@@ -24,7 +24,7 @@ const NO_ELECTION: Rule = Rule {
 };
 const NO_QUORUM: Rule = Rule {
     id: "hiveserver2/no-zookeeper",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "service discovery has no ZooKeeper servers",
     because: "HiveServer2 registers at hive.zookeeper.quorum, which is empty by default",
 };

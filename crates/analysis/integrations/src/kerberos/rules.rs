@@ -28,7 +28,7 @@ const ONE_KDC: Rule = Rule {
 };
 const ONE_SITE: Rule = Rule {
     id: "kerberos/kdcs-in-one-site",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a site depends on the KDCs of another site",
     because: "after a failover, clients need tickets for servers that they have not used \
             before, and a daemon that cannot log in does not start",
@@ -48,7 +48,7 @@ const TINY_TIMEOUT: Rule = Rule {
 };
 const LOCKED_OUT: Rule = Rule {
     id: "kerberos/znodes-locked",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the znode ACL excludes the failover controllers",
     because: "a failover controller exits if ZooKeeper refuses to create its lock \
             (ActiveStandbyElector)",

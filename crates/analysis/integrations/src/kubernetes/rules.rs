@@ -11,13 +11,13 @@ use crate::etcd::rules::{about, duration, reproduction};
 
 const NO_ELECTION: Rule = Rule {
     id: "kubernetes/no-leader-election",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "two controller managers or schedulers are active at once",
     because: "without leader election, every replica acts on its own view of the cluster",
 };
 pub(super) const INVALID_LEASE: Rule = Rule {
     id: "kubernetes/invalid-lease-timers",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a component rejects its leader election timers",
     because: "the renew deadline must be below the lease duration and above 1.2 retry periods",
 };
@@ -29,7 +29,7 @@ const LEASE_OVERLAP: Rule = Rule {
 };
 const ONE_MEMBER: Rule = Rule {
     id: "kubernetes/one-etcd-endpoint",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "all API servers depend on one etcd member",
     because: "an API server connects only to the members in etcd-servers",
 };

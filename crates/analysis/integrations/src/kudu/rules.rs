@@ -24,14 +24,14 @@ const EVEN_MASTERS: Rule = Rule {
 };
 const FEW_REPLICAS: Rule = Rule {
     id: "kudu/few-replicas",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Kudu's tablets tolerate no failure",
     because: "a table gets default_num_replicas unless its creator gives a number, and a tablet \
               needs a majority of its replicas",
 };
 const TEMPORARY: Rule = Rule {
     id: "kudu/temporary-directory",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Kudu stores its data in a temporary directory",
     because: "a reboot or clean-up job can empty /tmp, and a server cannot start without its log",
 };

@@ -142,7 +142,7 @@ pub struct Build<'a> {
     /// The run's random seed.
     pub seed: u64,
     /// Names of the bugs to inject.
-    pub plants: &'a [String],
+    pub injected_bugs: &'a [String],
     /// The system whose process is being built.
     pub system: &'static str,
     sizes: &'a BTreeMap<String, u64>,
@@ -175,12 +175,12 @@ impl<'a> Build<'a> {
     pub const fn new(
         population: &'a Population,
         seed: u64,
-        plants: &'a [String],
+        injected_bugs: &'a [String],
         sizes: &'a BTreeMap<String, u64>,
         names: &'a mut Names,
     ) -> Build<'a> {
         let shared = BTreeMap::new();
-        Build { population, seed, plants, system: "", sizes, names, programs: None, shared }
+        Build { population, seed, injected_bugs, system: "", sizes, names, programs: None, shared }
     }
 
     /// A value that all servers of a group need. Computing it for each would take quadratic time.
@@ -224,6 +224,6 @@ impl<'a> Build<'a> {
 
     /// Whether the named bug is injected.
     pub fn is_injected(&self, name: &str) -> bool {
-        self.plants.iter().any(|bug| bug == name)
+        self.injected_bugs.iter().any(|bug| bug == name)
     }
 }

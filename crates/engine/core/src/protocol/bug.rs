@@ -12,7 +12,7 @@ pub struct Bug<R> {
     /// A one-line description.
     pub meaning: &'static str,
     /// Injects the bug by changing the rules.
-    pub plant: fn(&mut R),
+    pub inject: fn(&mut R),
 }
 
 /// The faults needed to trigger a bug.

@@ -75,7 +75,7 @@ pub fn with_injected_bugs<R>(
     is_enabled: impl Fn(&str) -> bool,
 ) -> R {
     for bug in bugs.iter().filter(|bug| is_enabled(bug.name)) {
-        (bug.plant)(&mut rules);
+        (bug.inject)(&mut rules);
     }
     rules
 }

@@ -33,7 +33,8 @@ impl PlanGenerator<'_> {
         }
         // The writes of a distributed procedure are on other processes than its coordinator.
         let by = (self.below(2) == 0).then(|| self.role());
-        let trigger = Trigger::Mark { mark: DISK_WRITE.to_string(), nth: self.write_number(), by };
+        let trigger =
+            Trigger::Tracepoint { mark: DISK_WRITE.to_string(), nth: self.write_number(), by };
         let window = Window { since: step.just_before(), before: Some(step.at + WRITE_TIMEOUT) };
         // A delay lets the write's sync complete.
         let after = SimDuration::from_millis(self.pick(&[0, 0, 1, 4]));

@@ -364,7 +364,7 @@ pub fn does_permanent_damage(fault: &Fault) -> bool {
 const fn has_actor(when: &When) -> bool {
     matches!(
         when.trigger,
-        Trigger::Mark { .. } | Trigger::RoleClaimed { .. } | Trigger::RoleLost { .. }
+        Trigger::Tracepoint { .. } | Trigger::RoleClaimed { .. } | Trigger::RoleLost { .. }
     )
 }
 

@@ -76,7 +76,7 @@ fn postpone(plan: &mut [Fault], delay: SimDuration) {
         match when.trigger {
             Trigger::OthersOver if has_others => {}
             Trigger::OthersOver | Trigger::Clock => when.after += delay,
-            Trigger::Mark { .. }
+            Trigger::Tracepoint { .. }
             | Trigger::Step { .. }
             | Trigger::RoleClaimed { .. }
             | Trigger::RoleLost { .. }

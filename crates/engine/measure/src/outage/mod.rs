@@ -225,7 +225,7 @@ impl Tracker {
         let fixed_onset = setup.measure_from.filter(|_| !setup.counts_from_outage);
         Tracker {
             stability: setup.stability,
-            threshold_min: setup.noticeable_min,
+            threshold_min: setup.outage_threshold_min,
             threshold: None,
             onset_fixed: setup.measure_from.is_some() || setup.counts_from_outage,
             measure_from: setup.measure_from,
@@ -514,7 +514,7 @@ impl Tracker {
             end <= last + self.stability || is_idle && was_none_overdue
         });
         ServiceMeasure {
-            noticeable: threshold,
+            outage_threshold: threshold,
             rto: if is_open { Rto::LongerThan(longest) } else { Rto::Lasted(longest) },
             worst,
             rto_first: first_good

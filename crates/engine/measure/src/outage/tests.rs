@@ -170,11 +170,11 @@ fn stability_window_separates_outages() {
 fn threshold_is_three_times_baseline_p99() {
     let slow = (0..100).fold(Script::default(), |script, n| script.served(n * 3, n * 3 + 2));
     let measure = slow.fault_at(301).served(302, 307).served(310, 317).seconds(400);
-    assert!(SimDuration::from_secs(6) <= measure.noticeable);
-    assert!(measure.noticeable < SimDuration::from_millis(6_050));
-    assert_eq!(spans(&measure), [(s(310) + measure.noticeable, s(317))]);
+    assert!(SimDuration::from_secs(6) <= measure.outage_threshold);
+    assert!(measure.outage_threshold < SimDuration::from_millis(6_050));
+    assert_eq!(spans(&measure), [(s(310) + measure.outage_threshold, s(317))]);
     // Requests within the final threshold, and the gaps between them, do not count as unavailable.
-    assert_eq!(measure.unavailable, s(317).since(s(310)) - measure.noticeable);
+    assert_eq!(measure.unavailable, s(317).since(s(310)) - measure.outage_threshold);
 }
 
 #[test]
@@ -186,9 +186,9 @@ fn early_fault_uses_warmup_baseline() {
     };
     let starting = Script::default().served(1, 40).served(20, 40);
     let measure = play(starting.clone().served(41, 45).served(50, 52));
-    assert_eq!((measure.noticeable, spans(&measure)), (SimDuration::from_secs(6), vec![]));
+    assert_eq!((measure.outage_threshold, spans(&measure)), (SimDuration::from_secs(6), vec![]));
     // Latencies that include daemon startup are excluded from the baseline.
-    assert!(play(starting).noticeable < SimDuration::from_secs(4));
+    assert!(play(starting).outage_threshold < SimDuration::from_secs(4));
 }
 
 #[test]
@@ -196,7 +196,7 @@ fn baseline_ignores_startup_and_setup_faults() {
     let setup = Setup { since: s(10), ..Setup::new(1, 0) };
     let script = Script::default().fault_at(2).served(11, 30).served(31, 33).fault_at(40);
     let measure = script.play(&setup, 1_000_000_000, 100).services.remove(0);
-    assert_eq!(measure.noticeable.as_millis() / 100, 60);
+    assert_eq!(measure.outage_threshold.as_millis() / 100, 60);
 }
 
 #[test]
@@ -464,7 +464,7 @@ proptest! {
         script.events.sort_by_key(|event| (event.0, event.2 != Step::Fault));
         let setup = Setup {
             stability: SimDuration::from_nanos(stability * scale),
-            noticeable_min: SimDuration::from_nanos(threshold * scale),
+            outage_threshold_min: SimDuration::from_nanos(threshold * scale),
             ..Setup::new(1, 0)
         };
         let measure = script.play(&setup, scale, end).services.remove(0);
@@ -520,7 +520,7 @@ proptest! {
         prop_assert_eq!(longest, measure.worst.map(|_| measure.rto.span()));
         for outage in &measure.outages {
             let took = outage.first_good.map(|good| good.ended.since(good.invoked));
-            prop_assert!(took.is_none_or(|took| took <= measure.noticeable));
+            prop_assert!(took.is_none_or(|took| took <= measure.outage_threshold));
             let from_fault = faults.iter().chain(&measure_from).any(|at| s(*at) == outage.onset);
             prop_assert!(from_fault || outage.onset == outage.from);
         }

@@ -140,7 +140,7 @@ pub(super) struct InjectorReport {
 
 impl FaultInjector {
     pub(super) fn plan(scenario: &Scenario, names: Names, seed: u64) -> FaultInjector {
-        let (bugs, sizes) = (scenario.plants.clone(), scenario.sizes.clone());
+        let (bugs, sizes) = (scenario.injected_bugs.clone(), scenario.sizes.clone());
         let zero = SimTime::START + scenario.run.warm_up;
         let address = Address { seed, lineage: 0, entity: entity("plan") };
         let random = environment_word(address, JITTER, 0);

@@ -64,7 +64,7 @@ impl FaultInjector {
     ) -> Option<u32> {
         let fault = &self.states[index].fault;
         let trigger = match &self.states[index].when(edge)?.trigger {
-            Trigger::Mark { mark, .. } => TracepointTrigger {
+            Trigger::Tracepoint { mark, .. } => TracepointTrigger {
                 mark: Tracepoint::named(mark),
                 nth: None,
                 by: None,
@@ -187,7 +187,7 @@ impl FaultInjector {
                 (
                     Trigger::Clock
                     | Trigger::OthersOver
-                    | Trigger::Mark { .. }
+                    | Trigger::Tracepoint { .. }
                     | Trigger::Step { .. }
                     | Trigger::RoleClaimed { .. }
                     | Trigger::RoleLost { .. }

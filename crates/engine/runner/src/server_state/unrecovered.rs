@@ -95,7 +95,7 @@ impl Session {
         let onset = |from| if from == SimTime::START { first_fault } else { Some(from) };
         for &(from, to) in &periods.closed {
             // A request that waits for a quicker handover is not even slow.
-            if let Some(from) = onset(from).filter(|from| *from + run.noticeable < to) {
+            if let Some(from) = onset(from).filter(|from| *from + run.outage_threshold < to) {
                 level.add_partial_outage(from, to, false);
             }
         }

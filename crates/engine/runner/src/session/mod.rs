@@ -180,7 +180,7 @@ impl Session {
         let zero = SimTime::START + scenario.run.warm_up;
         let setup = Setup {
             stability: scenario.run.stability,
-            noticeable_min: scenario.run.noticeable,
+            outage_threshold_min: scenario.run.outage_threshold,
             measure_from: scenario.run.measure_from.map(|from| zero + from),
             counts_from_outage: scenario.run.counts_from_outage,
             since: zero,

@@ -154,7 +154,7 @@ impl Session {
                 Some(HistoryEvent::Ended { service, op, outcome }) => {
                     let Some(request) = open.remove(&(service, op)) else { continue };
                     let request = &mut requests[request];
-                    let threshold = record.services[request.service].measure.noticeable;
+                    let threshold = record.services[request.service].measure.outage_threshold;
                     request.ended = entry.at;
                     request.is_refused = outcome == Outcome::Refused;
                     request.heard = match outcome {
@@ -173,7 +173,7 @@ impl Session {
         }
         // Drop requests that were in flight at the end and still within the latency threshold.
         requests.retain(|request| {
-            let threshold = record.services[request.service].measure.noticeable;
+            let threshold = record.services[request.service].measure.outage_threshold;
             let waited = request.ended.since(request.invoked);
             request.heard != RequestResult::Nothing
                 || request.ended < self.now()

@@ -14,7 +14,7 @@ const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 const TRIGGER: &[Field] = &[
     Field::optional(
         "tracepoint",
-        Shape::Name(Names::Mark),
+        Shape::Name(Names::Tracepoint),
         "fires when a process reaches this tracepoint",
     ),
     Field::optional("event", Shape::Name(Names::Note), "fires when this event is recorded"),

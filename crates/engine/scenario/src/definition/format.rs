@@ -86,7 +86,7 @@ pub const ROOT: &[Field] = &[
     ),
     Field::optional(
         "inject_bugs",
-        Shape::List(&Shape::Name(Names::Plant)),
+        Shape::List(&Shape::Name(Names::Bug)),
         "known bugs to inject; see `hadr list bugs`",
     ),
     Field::optional(

@@ -58,7 +58,7 @@ pub enum Keys {
 pub enum Names {
     Role,
     /// Tracepoints.
-    Mark,
+    Tracepoint,
     /// History events.
     Note,
     /// Kinds of message.
@@ -67,7 +67,7 @@ pub enum Names {
     /// Operators' commands.
     Command,
     /// Injectable bugs.
-    Plant,
+    Bug,
     Size,
     /// Configuration sections.
     Section,
@@ -98,12 +98,12 @@ impl Names {
     pub const fn what(self) -> &'static str {
         match self {
             Names::Role => "role",
-            Names::Mark => "tracepoint",
+            Names::Tracepoint => "tracepoint",
             Names::Note => "event",
             Names::Message => "message",
             Names::Service => "service",
             Names::Command => "command",
-            Names::Plant => "bug",
+            Names::Bug => "bug",
             Names::Size => "size",
             Names::Section => "configuration section",
         }
@@ -113,14 +113,14 @@ impl Names {
     pub fn of(self, vocabulary: &Vocabulary) -> Vec<&str> {
         match self {
             Names::Role => vocabulary.roles.iter().map(|role| role.name).collect(),
-            Names::Mark => vocabulary.marks.iter().map(|mark| mark.name).collect(),
+            Names::Tracepoint => vocabulary.marks.iter().map(|mark| mark.name).collect(),
             Names::Note => vocabulary.notes.iter().map(|note| note.name).collect(),
             Names::Message => {
                 vocabulary.messages.iter().map(String::as_str).chain([ANY_MESSAGE]).collect()
             }
             Names::Service => vocabulary.services.iter().map(|service| service.name).collect(),
             Names::Command => vocabulary.commands.iter().map(|command| command.name).collect(),
-            Names::Plant => vocabulary.plants.iter().map(|plant| plant.name).collect(),
+            Names::Bug => vocabulary.bugs.iter().map(|bug| bug.name).collect(),
             Names::Size => vocabulary.sizes.iter().map(|size| size.name).collect(),
             Names::Section => vocabulary.sections.iter().map(|section| section.name).collect(),
         }

@@ -220,7 +220,7 @@ impl PlanReader<'_> {
         let role = || ROLES.iter().find(|role| role.name() == text).copied();
         let role = || role().expect("the shape lists the roles");
         let trigger = match source {
-            "tracepoint" => Trigger::Mark { mark: text.to_string(), nth, by: by()? },
+            "tracepoint" => Trigger::Tracepoint { mark: text.to_string(), nth, by: by()? },
             "event" => Trigger::Noted { note: EventName::named(text), nth, by: by()? },
             "claimed" => Trigger::RoleClaimed { role: role(), nth, by: by()? },
             "lost" => Trigger::RoleLost { role: role(), nth, by: by()? },

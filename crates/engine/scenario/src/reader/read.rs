@@ -162,7 +162,7 @@ pub(super) fn read_root(
         expect,
         run,
         first_leaders: read_first_leaders(fields, &topology, vocabulary)?,
-        plants: bugs.collect(),
+        injected_bugs: bugs.collect(),
         finding: fields.table("finding").map(read_finding),
         topology,
     };
@@ -212,7 +212,7 @@ fn read_run(fields: Option<Fields<'_>>) -> Result<RunTiming, SpannedError> {
         measure_from: fields.and_then(|fields| fields.duration("measure_from")),
         counts_from_outage: fields.and_then(|fields| fields.text("onset")) == Some("outage"),
         stability: duration("stability", 30),
-        noticeable: duration("outage_threshold", 1),
+        outage_threshold: duration("outage_threshold", 1),
     };
     if run.horizon.is_zero() {
         let place = fields.and_then(|fields| fields.node("horizon")).map(|node| node.place);

@@ -17,5 +17,5 @@ pub(crate) const BUGS: [Bug<Rules>; 1] = [Bug {
     entry: "A04",
     difficulty: Difficulty::F1,
     meaning: "a node supports two masters at once, so overlapping majorities elect both",
-    plant: |rules| rules.votes_are_exclusive = false,
+    inject: |rules| rules.votes_are_exclusive = false,
 }];

@@ -16,7 +16,7 @@ pub const BUGS: [Bug<Rules>; 4] = [
         difficulty: Difficulty::F1,
         meaning: "replication is asynchronous, any replica can be promoted, and a partitioned \
                   primary keeps accepting writes",
-        plant: |rules| {
+        inject: |rules| {
             rules.patience = Some(SimDuration::ZERO);
             rules.fences_itself = false;
             rules.asks_who_has_all = false;
@@ -27,7 +27,7 @@ pub const BUGS: [Bug<Rules>; 4] = [
         entry: "M02",
         difficulty: Difficulty::F1,
         meaning: "a slow primary is declared dead, and so is its successor, whose cache is cold",
-        plant: |rules| rules.health_max = Some(SimDuration::from_millis(2)),
+        inject: |rules| rules.health_max = Some(SimDuration::from_millis(2)),
     },
     Bug {
         name: "MYSQL-99370",
@@ -35,13 +35,13 @@ pub const BUGS: [Bug<Rules>; 4] = [
         difficulty: Difficulty::F2,
         meaning: "a failed primary keeps its unreplicated commits and replicates from the new \
                   primary on top of them",
-        plant: |rules| rules.compares_histories = false,
+        inject: |rules| rules.compares_histories = false,
     },
     Bug {
         name: "SEMI-SYNC-TIMEOUT",
         entry: "M04",
         difficulty: Difficulty::F2,
         meaning: "a commit silently stops waiting for its replica after 1 s",
-        plant: |rules| rules.patience = Some(SimDuration::from_secs(1)),
+        inject: |rules| rules.patience = Some(SimDuration::from_secs(1)),
     },
 ];

@@ -17,5 +17,5 @@ pub(super) const BUGS: [Bug<Rules>; 1] = [Bug {
     entry: "CJ1",
     difficulty: Difficulty::F1,
     meaning: "a restarted cache server loads its snapshot, but not the writes logged after it",
-    plant: |rules| rules.entries_replayed = 1,
+    inject: |rules| rules.entries_replayed = 1,
 }];

@@ -28,13 +28,13 @@ pub(super) const BUGS: [Bug<Rules>; 2] = [
         entry: "PB1",
         difficulty: Difficulty::F1,
         meaning: "a NameNode accepts the first reply instead of f+1 matching replies",
-        plant: |rules| rules.replies_needed = |_| 1,
+        inject: |rules| rules.replies_needed = |_| 1,
     },
     Bug {
         name: "PBFT-DROPS-PREPARED",
         entry: "PB2",
         difficulty: Difficulty::F2,
         meaning: "a new view omits the requests that were prepared in earlier views",
-        plant: |rules| rules.carried_over = |_| &[],
+        inject: |rules| rules.carried_over = |_| &[],
     },
 ];

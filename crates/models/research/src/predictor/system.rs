@@ -50,7 +50,7 @@ const BUGS: [Bug<Rules>; 1] = [Bug {
     entry: "",
     difficulty: Difficulty::F1,
     meaning: "the predictor keeps the highest risk that it has seen, even after a failover",
-    plant: |rules| rules.update = u64::max,
+    inject: |rules| rules.update = u64::max,
 }];
 
 pub const SYSTEM: System = System {

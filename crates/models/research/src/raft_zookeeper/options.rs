@@ -30,7 +30,7 @@ impl Options {
         check_supported(server, build, placed)?;
         let (config, mut rules) = (&placed.config, Rules::CORRECT);
         for bug in BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
-            (bug.plant)(&mut rules);
+            (bug.inject)(&mut rules);
         }
         Ok(Options {
             heartbeat: server.zab.tick.scaled(1, 2),

@@ -42,7 +42,7 @@ pub(super) const BUGS: [Bug<Rules>; 1] = [Bug {
     entry: "ZR1",
     difficulty: Difficulty::F2,
     meaning: "hypothetical ZooKeeper on Raft: a server votes for a candidate whose log is behind",
-    plant: |rules| rules.compares_logs = false,
+    inject: |rules| rules.compares_logs = false,
 }];
 
 pub const SYSTEM: System = System {

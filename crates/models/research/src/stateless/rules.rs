@@ -17,5 +17,5 @@ pub(super) const BUGS: [Bug<Rules>; 1] = [Bug {
     entry: "SL1",
     difficulty: Difficulty::F2,
     meaning: "a stateless NameNode does not record calls in etcd, so a retry is executed again",
-    plant: |rules| rules.records_calls = false,
+    inject: |rules| rules.records_calls = false,
 }];

@@ -77,7 +77,7 @@ pub fn results(
     for risk in risks.findings.iter().filter(|risk| risk.rule.severity != Severity::Note) {
         let name = format!("{} ({})", risk.rule.id, wording::location(risk));
         let mut result = result(&name, None, risk.consequence.clone());
-        result.property = (risk.rule.severity == Severity::Lethal).then(|| risk.rule.id.into());
+        result.property = (risk.rule.severity == Severity::Critical).then(|| risk.rule.id.into());
         if let Some(at) = &risk.at {
             (result.file, result.line) = (at.file.clone(), at.line);
         }

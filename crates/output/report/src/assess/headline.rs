@@ -305,7 +305,7 @@ fn findings(assessment: &ClusterAssessment<'_>) -> Phrase {
     let ClusterAssessment { risks, impacts, outcomes, inspection, .. } = assessment;
     let count = |severity| count_mistakes(&risks.findings, severity);
     let critical =
-        counted(count(Severity::Lethal), ["critical risk", "critical risks", "项严重风险"]);
+        counted(count(Severity::Critical), ["critical risk", "critical risks", "项严重风险"]);
     let warnings = counted(count(Severity::Warning), ["warning", "warnings", "项警告"]);
     let points = Vec::from_iter(impacts.iter().filter(|impact| impact.is_single_point()));
     let nouns = ["single point of failure", "single points of failure", "个单点故障"];

@@ -170,7 +170,7 @@ fn risk(mistake: &Mistake<'_>) -> Value {
     let finding = mistake.finding;
     let severity = label(finding.rule.severity);
     let chinese_severity = match finding.rule.severity {
-        Severity::Lethal => "严重",
+        Severity::Critical => "严重",
         Severity::Warning => "警告",
         Severity::Note => "提示",
     };

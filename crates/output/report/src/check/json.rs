@@ -20,7 +20,7 @@ pub fn json(report: &CheckReport, title: &str) -> Value {
         "schema": "hadr.check/1",
         "checked": title,
         "design": report.design,
-        "lethal": count_mistakes(&report.findings, Severity::Lethal),
+        "lethal": count_mistakes(&report.findings, Severity::Critical),
         "warnings": count_mistakes(&report.findings, Severity::Warning),
         "notes": count_mistakes(&report.findings, Severity::Note),
         "findings": mistakes(&report.findings).iter().map(finding).collect::<Vec<_>>(),
@@ -91,7 +91,7 @@ fn proof(proof: &Proof) -> Value {
 
 const fn sarif_level(severity: Severity) -> &'static str {
     match severity {
-        Severity::Lethal => "error",
+        Severity::Critical => "error",
         Severity::Warning => "warning",
         Severity::Note => "note",
     }
@@ -160,7 +160,7 @@ pub fn sarif(report: &CheckReport) -> Value {
 pub fn github(report: &CheckReport) -> String {
     let lines = report.findings.iter().map(|finding| {
         let level = match finding.rule.severity {
-            Severity::Lethal => "error",
+            Severity::Critical => "error",
             Severity::Warning => "warning",
             Severity::Note => "notice",
         };

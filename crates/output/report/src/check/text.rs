@@ -31,7 +31,7 @@ pub fn check(report: &CheckReport, title: &str, paint: Paint) -> String {
 /// The identifier of a severity in JSON output: `lethal`, `warning` or `note`.
 pub const fn severity_id(severity: Severity) -> &'static str {
     match severity {
-        Severity::Lethal => "lethal",
+        Severity::Critical => "lethal",
         Severity::Warning => "warning",
         Severity::Note => "note",
     }
@@ -40,14 +40,14 @@ pub const fn severity_id(severity: Severity) -> &'static str {
 /// The name of a severity in text output.
 pub const fn label(severity: Severity) -> &'static str {
     match severity {
-        Severity::Lethal => "critical",
+        Severity::Critical => "critical",
         Severity::Warning | Severity::Note => severity_id(severity),
     }
 }
 
 const fn ink(severity: Severity) -> Ink {
     match severity {
-        Severity::Lethal => Ink::Bad,
+        Severity::Critical => Ink::Bad,
         Severity::Warning => Ink::Doubt,
         Severity::Note => Ink::Faint,
     }
@@ -242,11 +242,11 @@ fn failure_domains(cut: &Cut) -> impl Iterator<Item = String> {
 fn totals(report: &CheckReport, paint: Paint) -> String {
     let counted = |severity, noun: &str| match count_mistakes(&report.findings, severity) {
         0 => None,
-        count if severity == Severity::Lethal => Some(format!("{count} {noun}")),
+        count if severity == Severity::Critical => Some(format!("{count} {noun}")),
         count => Some(plural(count, noun)),
     };
     let counts = [
-        counted(Severity::Lethal, "critical"),
+        counted(Severity::Critical, "critical"),
         counted(Severity::Warning, "warning"),
         counted(Severity::Note, "note"),
     ];
@@ -266,7 +266,7 @@ fn totals(report: &CheckReport, paint: Paint) -> String {
     };
     let (ink, text) = match worst {
         None => (Ink::Good, "no findings".to_string()),
-        Some(Severity::Lethal) => (Ink::Bad, counts.join(", ")),
+        Some(Severity::Critical) => (Ink::Bad, counts.join(", ")),
         Some(Severity::Warning | Severity::Note) => {
             (Ink::Good, format!("no critical findings; {}", counts.join(", ")))
         }
@@ -323,7 +323,7 @@ If these hosts fail            This stops working
     #[test]
     fn text_says_critical_and_json_says_lethal() {
         assert_eq!(
-            [label(Severity::Lethal), severity_id(Severity::Lethal)],
+            [label(Severity::Critical), severity_id(Severity::Critical)],
             ["critical", "lethal"]
         );
     }

@@ -224,7 +224,7 @@ pub(crate) fn cell(cell: &CellSummary) -> Value {
             let severity = one.severity().map(|severity| severity.name());
             let resource = json!({
                 "grades": grades, "severity": severity, "shown_by_seed": one.shown_by,
-                "services": one.services, "dual_belief_max_s": seconds(one.dual_belief_most),
+                "services": one.services, "dual_belief_max_s": seconds(one.dual_active_most),
                 "dual_belief_censored": one.dual_is_open,
             });
             (one.resource.clone(), resource)

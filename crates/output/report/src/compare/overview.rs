@@ -330,7 +330,7 @@ mod tests {
             for (record, ms) in comparison.records[2].iter_mut().zip(ms) {
                 let found = &mut record.split_brain[0].found;
                 (found.first[1], found.first[2]) = (None, None);
-                found.dual_belief = SimDuration::from_millis(ms);
+                found.dual_active = SimDuration::from_millis(ms);
             }
             let cell = summarize(&comparison).cells.remove(2);
             worst_grade(&cell, None).map(|seen| seen.title())

@@ -11,7 +11,7 @@ pub(crate) fn critical_risks(designs: &[(Layout, CheckReport)], paint: Paint) ->
     let findings = designs.iter().flat_map(|(layout, checked)| {
         checked.findings.iter().map(|finding| (finding, layout.name.as_str()))
     });
-    let critical = findings.filter(|(finding, _)| finding.rule.severity == Severity::Lethal);
+    let critical = findings.filter(|(finding, _)| finding.rule.severity == Severity::Critical);
     let found = group_by(critical, |&(finding, _)| (&finding.rule, &finding.wrote));
     if found.is_empty() {
         return String::new();

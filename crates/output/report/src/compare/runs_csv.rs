@@ -181,7 +181,7 @@ fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
     let measure = &service.measure;
     let loss = measure.loss.as_ref();
     let found = || record.split_brain.iter().map(|resource| &resource.found);
-    let dual = found().fold(SimDuration::ZERO, |sum, brain| sum + brain.dual_belief);
+    let dual = found().fold(SimDuration::ZERO, |sum, brain| sum + brain.dual_active);
     [
         as_text(&cell.architecture),
         as_text(&cell.disaster),

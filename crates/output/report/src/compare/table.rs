@@ -246,7 +246,7 @@ pub(crate) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<O
         let seen = cell.split_brain.iter().filter(is_relevant);
         let share = graded(seen.clone(), grade.number().into())?;
         let is_open = seen.clone().any(|resource| resource.dual_is_open);
-        let longest = seen.map(|resource| resource.dual_belief_most).max()?;
+        let longest = seen.map(|resource| resource.dual_active_most).max()?;
         let window = (grade == Grade::DualActive).then(|| match longest.as_millis() {
             _ if is_open => format!("> {}", rounded(longest)),
             0..1_000 => "< 1 s".to_owned(),

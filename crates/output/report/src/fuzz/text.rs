@@ -110,11 +110,11 @@ fn violated(campaign: &FuzzReport, paint: Paint) -> String {
 }
 
 /// Explains why a finding is not attributed to the injected bugs.
-pub fn coincidence(Coincidence { honest, planted }: &Coincidence) -> String {
+pub fn coincidence(Coincidence { without_bugs, with_bugs }: &Coincidence) -> String {
     format!(
         "The injected bug may not be the cause: of {} other seeds, {} fail without it and {} \
          with it.",
-        honest.of, honest.seen, planted.seen
+        without_bugs.of, without_bugs.seen, with_bugs.seen
     )
 }
 

@@ -115,7 +115,7 @@ fn service(record: &Record, service: &ServiceRecord) -> Value {
         "rto_first_s": maybe(measure.rto_first),
         "ack_gap_s": maybe(measure.ack_gap),
         "noticed": measure.worst.is_some(),
-        "noticeable_s": seconds(measure.noticeable),
+        "noticeable_s": seconds(measure.outage_threshold),
         "outages": measure.outages.iter().map(|outage| json!({
             "onset_s": moment(outage.onset),
             "from_s": moment(outage.from),
@@ -159,7 +159,7 @@ fn resource(record: &Record, resource: &ResourceRecord) -> Value {
     };
     json!({
         "grade": found.grade(),
-        "dual_belief_s": seconds(found.dual_belief),
+        "dual_belief_s": seconds(found.dual_active),
         "dual_belief_censored": found.dual_is_open,
         "stale_reads": found.stale_reads,
         "conflicting_writes": found.conflicting_writes,

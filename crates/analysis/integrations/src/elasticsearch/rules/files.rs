@@ -12,13 +12,13 @@ use crate::elasticsearch::import::{NO_SEEDS, OPENSEARCH, ZEN_DISCOVERY};
 
 pub(super) const REJECTED: Rule = Rule {
     id: "elasticsearch/rejected-setting",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a setting stops Elasticsearch 8 from starting",
     because: "a node rejects misspelt keys, keys that version 8 has removed, and index settings",
 };
 pub(super) const TEMPORARY: Rule = Rule {
     id: "elasticsearch/temporary-directory",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "path.data is a temporary directory",
     because: "it holds the shards and the cluster state, and many systems clear it at boot",
 };

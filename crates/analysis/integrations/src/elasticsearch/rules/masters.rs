@@ -10,7 +10,7 @@ use crate::elasticsearch::import::NO_SEEDS;
 
 pub(super) const FEW: Rule = Rule {
     id: "elasticsearch/few-masters",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Elasticsearch cannot replace its elected master",
     because: "an election needs a majority of the voting configuration, and a node that is not \
               voting-only",
@@ -23,7 +23,7 @@ pub(super) const TOGETHER: Rule = Rule {
 };
 pub(super) const BOOTSTRAPS_ALONE: Rule = Rule {
     id: "elasticsearch/bootstraps-alone",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "one node can form a second Elasticsearch cluster",
     because: "a node with an empty data directory forms a cluster as soon as it finds a majority \
               of cluster.initial_master_nodes",
@@ -42,7 +42,7 @@ pub(super) const ONE_SEED: Rule = Rule {
 };
 pub(super) const NO_SEED: Rule = Rule {
     id: "elasticsearch/no-seed-hosts",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the Elasticsearch nodes cannot find each other",
     because: "without seed hosts or a seed provider, a node probes only its loopback addresses \
               (SettingsBasedSeedHostsProvider)",

@@ -8,7 +8,7 @@ use super::{Cluster, INDEX, NODE, OUTAGE, ROLES, ZONE, kill};
 
 pub(super) const SINGLE_COPY: Rule = Rule {
     id: "elasticsearch/single-copy",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Elasticsearch keeps one copy of each shard",
     because: "only a replica on another data node can replace a failed primary",
 };

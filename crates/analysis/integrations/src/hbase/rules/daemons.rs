@@ -15,7 +15,7 @@ pub(super) const ONE_MASTER: Rule = Rule {
 };
 pub(super) const ONE_REGION_SERVER: Rule = Rule {
     id: "hbase/one-regionserver",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "HBase has one RegionServer",
     because: "a failed server's WALs are split, and its regions opened, by other RegionServers",
 };
@@ -33,7 +33,7 @@ pub(super) const WAITS_FOR_ALL: Rule = Rule {
 };
 pub(super) const ONE_ZOOKEEPER: Rule = Rule {
     id: "hbase/one-zookeeper-server",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "HBase depends on one ZooKeeper server",
     because: "daemons and clients connect only to the servers in hbase.zookeeper.quorum",
 };

@@ -8,14 +8,14 @@ use super::{FAMILY, QUORUM};
 
 pub(super) const STANDALONE: Rule = Rule {
     id: "hbase/standalone",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "HBase runs in standalone mode",
     because: "unless hbase.cluster.distributed is true, one JVM runs the Master, a RegionServer \
               and ZooKeeper",
 };
 pub(super) const LOCAL_ROOT: Rule = Rule {
     id: "hbase/local-directory",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "HBase stores data on a local file system",
     because: "recovery needs a shared file system with hflush and lease recovery",
 };

@@ -40,7 +40,7 @@ const PINNED_NAMENODE: &str = "hadr.client.namenode";
 
 const NO_PROVIDER: Rule = Rule {
     id: "clients/no-proxy-provider",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "clients cannot resolve the nameservice",
     because: "without a failover proxy provider, a client treats the nameservice ID as a host \
               name, which does not resolve (NameNodeProxiesClient)",

@@ -47,7 +47,7 @@ const FEW_EDITS: Rule = Rule {
 };
 pub(super) const FEW_DIRECTORIES: Rule = Rule {
     id: "disks/too-few-directories",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "there are fewer edits directories than the minimum",
     because: "the shared journal and required directories do not count towards \
               dfs.namenode.edits.dir.minimum (NameNodeResourcePolicy)",

@@ -43,7 +43,7 @@ const NO_STANDBY: Rule = Rule {
 };
 const QUORUM_MALFORMED: Rule = Rule {
     id: "failover/zookeeper-unreachable",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "ha.zookeeper.quorum is missing or malformed",
     because: "the list must be comma-separated; any other separator becomes part of a host name, \
               and a failover controller exits if it cannot connect at start-up",
@@ -64,14 +64,14 @@ const OMITTED_SERVERS: Rule = Rule {
 };
 pub(super) const TWO_LOCKS: Rule = Rule {
     id: "failover/two-locks",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the failover controllers of a nameservice use different locks",
     because: "each failover controller reads ha.zookeeper.parent-znode with its own NameNode's \
               suffix (DFSZKFailoverController.create)",
 };
 pub(super) const OBSERVERS_ONLY: Rule = Rule {
     id: "failover/observers-only",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "every NameNode starts as an observer",
     because: "an observer's failover controller does not join the election (ZKFailoverController)",
 };

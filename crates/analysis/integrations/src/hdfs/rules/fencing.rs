@@ -20,35 +20,35 @@ use crate::hdfs::workloads::{readers, writers};
 
 const MISSING: Rule = Rule {
     id: "fencing/missing",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "automatic failover has no fencing method",
     because: "the failover controller exits at start-up (ERR_CODE_NO_FENCER), even though a \
               quorum journal protects the edit log without fencing",
 };
 const UNREADABLE: Rule = Rule {
     id: "fencing/unreadable",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a fencing method cannot be parsed",
     because: "each line holds one method; anything but sshfence(…) or shell(…) is treated as a \
               Java class, and the failover controller exits if it cannot load it (NodeFencer)",
 };
 const ALWAYS_FAILS: Rule = Rule {
     id: "fencing/always-fails",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "every fencing method fails",
     because: "if the active NameNode does not step down, the standby is promoted only after a \
               fencing method succeeds (ZKFailoverController.doFence)",
 };
 const SSH_ALONE: Rule = Rule {
     id: "fencing/ssh-alone",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "sshfence has no fallback fencing method",
     because: "SSH cannot reach a host that has lost power or network, so the failover controller \
               retries fencing indefinitely and never promotes the standby",
 };
 const SSH_WITHOUT_KEY: Rule = Rule {
     id: "fencing/ssh-without-key",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "sshfence cannot log in",
     because: "sshfence does not support passwords; it needs a private key in \
               dfs.ha.fencing.ssh.private-key-files",
@@ -61,7 +61,7 @@ const SSH_KEY_TYPE: Rule = Rule {
 };
 const UNFENCED_DIRECTORY: Rule = Rule {
     id: "fencing/shared-directory-unfenced",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the shared edits directory is not fenced",
     because: "a shared directory has no epoch numbers, so only fencing stops two NameNodes from \
               writing to the same edit log",

@@ -11,7 +11,7 @@ use crate::quorum_size::is_badly_sized;
 
 pub(crate) const JOURNALS_FEW: Rule = Rule {
     id: "voters/journals-without-spare",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the JournalNode quorum tolerates no failure",
     because: "each edit needs a majority of the JournalNodes; without one the active NameNode \
               exits, and so does the NameNode that takes over",

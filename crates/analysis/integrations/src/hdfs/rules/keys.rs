@@ -29,7 +29,7 @@ const MISSPELT: Rule = Rule {
 };
 pub(super) const NOT_A_NUMBER: Rule = Rule {
     id: "keys/not-a-number",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a numeric value cannot be parsed",
     because: "most durations must be integers below 2^31 (Configuration.getInt); only some accept \
               a unit (getTimeDuration)",
@@ -49,7 +49,7 @@ const OVERRIDDEN: Rule = Rule {
 };
 const NO_ROOT: Rule = Rule {
     id: "keys/no-root-element",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a site file has no root element",
     because: "an XML document has exactly one root element, so Configuration fails on a list of \
               bare properties",

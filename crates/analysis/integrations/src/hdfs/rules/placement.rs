@@ -23,7 +23,7 @@ use crate::zookeeper::rules::znode_writers;
 
 const HOST: Rule = Rule {
     id: "places/one-host",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "one host is a single point of failure",
     because: "a host failure stops every daemon on the host, which may include both the active \
               NameNode and the quorum needed to replace it",

@@ -41,13 +41,13 @@ const SINGLE_MONITOR: Rule = Rule {
 };
 const STALE_CACHE: Rule = Rule {
     id: "routers/cache-goes-stale",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "routers enter safe mode between cache refreshes",
     because: "a router rejects writes once its cache is older than safemode.expiration",
 };
 const EXPIRES: Rule = Rule {
     id: "routers/registration-expires",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "NameNode registrations expire between heartbeats",
     because: "a cache refresh drops records that are older than store.membership.expiration",
 };
@@ -71,7 +71,7 @@ const NO_FAIRNESS: Rule = Rule {
 };
 const FEW_HANDLERS: Rule = Rule {
     id: "routers/too-few-handlers",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "routers have too few handlers for their fairness policy",
     because: "each nameservice needs its share, and at least one handler is kept for fan-out calls",
 };

@@ -28,7 +28,7 @@ const NEVER_REPLACES: Rule = Rule {
 };
 const UNKNOWN_POLICY: Rule = Rule {
     id: "streams/unknown-policy",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the DataNode replacement policy is invalid",
     because: "DFSClient parses the policy when it is created",
 };

@@ -263,7 +263,8 @@ fn orphaned_locks(design: &Design<'_>) -> Option<Finding> {
             &[isolated],
             Symptom::Outage,
         );
-        let repro = repro.set(run_setting("horizon", "15m")).set(run_setting("noticeable", "60s"));
+        let repro =
+            repro.set(run_setting("horizon", "15m")).set(run_setting("outage_threshold", "60s"));
         let finding = Finding::about(&ORPHANED_LOCKS, design.source_of(&threads).or(manager))
             .explain(
                 "If a client's host fails during a statement, other statements on that table block \

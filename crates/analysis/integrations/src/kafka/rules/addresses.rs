@@ -11,13 +11,13 @@ use super::BROKER;
 
 pub(super) const VOTERS_DIFFER: Rule = Rule {
     id: "kafka/voters-differ",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "KRaft controllers list different voters",
     because: "each controller counts a majority of its own controller.quorum.voters",
 };
 pub(super) const SAME_ADDRESS: Rule = Rule {
     id: "kafka/same-address",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "two Kafka brokers advertise the same address",
     because: "clients and followers reach the leader of a partition at its advertised.listeners",
 };

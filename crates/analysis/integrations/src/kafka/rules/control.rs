@@ -9,7 +9,7 @@ use super::{ADMIN, CONTROLLER, Cluster, PRODUCE, QUORUM_KEYS, SESSION};
 
 pub(super) const FEW: Rule = Rule {
     id: "kafka/few-controllers",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the KRaft quorum tolerates no failure",
     because: "every metadata change, including a partition's failover, needs a majority of the \
               controllers",
@@ -28,13 +28,13 @@ pub(super) const TOGETHER: Rule = Rule {
 };
 pub(super) const SHORT_SESSION: Rule = Rule {
     id: "kafka/session-below-heartbeat",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a Kafka broker's session expires between its heartbeats",
     because: "the controller fences a broker after broker.session.timeout.ms without a heartbeat",
 };
 pub(super) const ONE_SERVER: Rule = Rule {
     id: "kafka/one-zookeeper-server",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Kafka depends on one ZooKeeper server",
     because: "a broker connects only to the servers in zookeeper.connect, and everything after the \
               first slash is the chroot",

@@ -8,14 +8,14 @@ use super::QUORUM_KEYS;
 
 pub(super) const INTERNAL_TOPICS: Rule = Rule {
     id: "kafka/internal-topic-single-replica",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "an internal Kafka topic has one replica",
     because: "the sample server.properties sets 1, and each consumer group or transaction is \
               coordinated by the leader of one partition of these topics",
 };
 pub(super) const TEMPORARY: Rule = Rule {
     id: "kafka/temporary-directory",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Kafka stores its logs in a temporary directory",
     because: "log.dirs defaults to /tmp/kafka-logs, which many systems clear at boot or by age",
 };

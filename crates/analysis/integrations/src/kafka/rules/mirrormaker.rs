@@ -24,14 +24,14 @@ const NO_SPARE_REPLICA: Rule = Rule {
 };
 const RECORD_TOO_LARGE: Rule = Rule {
     id: "mirrormaker/record-too-large",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the source accepts records that a mirror cannot copy",
     because: "a record that cannot be written fails the task, which copies all its topics and \
               meets the same record after a restart",
 };
 const WRITES_ELSEWHERE: Rule = Rule {
     id: "mirrormaker/connect-cluster-not-target",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a mirror does not write to its target",
     because: "Kafka Connect writes to the cluster that its workers belong to, and Strimzi 0.45 \
               rejects a resource whose connectCluster is not the target",
@@ -45,7 +45,7 @@ const CONNECTORS_DIFFER: Rule = Rule {
 };
 const COPIES_NOTHING: Rule = Rule {
     id: "mirrormaker/copies-nothing",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a mirror excludes every topic",
     because: "the exclude pattern takes precedence over the list of topics",
 };

@@ -12,7 +12,7 @@ use super::{BROKER, CONTROLLER, Cluster, FACTOR, MIN_ISR, PRODUCE, domains};
 
 pub(super) const SINGLE_REPLICA: Rule = Rule {
     id: "kafka/single-replica",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "Kafka partitions have one replica",
     because: "default.replication.factor, which is 1 unless set, applies to every topic that is \
               created without a replication factor",
@@ -26,7 +26,7 @@ pub const DEFAULT_SINGLE_REPLICA: Rule = Rule {
 };
 pub(super) const NO_SPARE_REPLICA: Rule = Rule {
     id: "kafka/no-spare-replica",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a Kafka write needs every replica",
     because: "a leader rejects writes with acks=all while fewer than min.insync.replicas replicas \
               are in sync",

@@ -9,7 +9,7 @@ use super::{FACTOR, MIN_ISR};
 
 pub(super) const INTERNAL_NO_SPARE: Rule = Rule {
     id: "kafka/internal-topic-no-spare",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "an internal Kafka topic needs every replica",
     because: "coordinators write with acks=all, and the offsets topic has the broker's \
               min.insync.replicas",

@@ -9,7 +9,7 @@ use super::{get, has_value};
 
 pub(super) const ONE_ZOOKEEPER: Rule = Rule {
     id: "yarn/one-zookeeper-server",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the ResourceManagers depend on one ZooKeeper server",
     because: "the elector and the state store connect only to the servers in hadoop.zk.address",
 };

@@ -9,7 +9,7 @@ use crate::hdfs::analysis::names::listed;
 
 pub(super) const CANNOT_START: Rule = Rule {
     id: "yarn/cannot-start",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the ResourceManagers cannot start",
     because: "at start-up, each needs an elector, all addresses of every ID, and the class of its \
               state store",

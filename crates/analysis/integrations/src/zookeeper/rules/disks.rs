@@ -11,7 +11,7 @@ use crate::zookeeper::ensemble::groups;
 
 pub(crate) const NO_SYNC: Rule = Rule {
     id: "disks/zookeeper-without-sync",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "ZooKeeper acknowledges writes without fsync",
     because: "with forceSync=no, a transaction is acknowledged while it is only in the page cache",
 };

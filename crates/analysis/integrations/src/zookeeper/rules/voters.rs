@@ -40,14 +40,14 @@ const SERVERS_EVEN: Rule = Rule {
 };
 const SERVERS_IGNORED: Rule = Rule {
     id: "voters/servers-ignored",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the ZooKeeper servers run standalone, not as an ensemble",
     because: "a server without a server list runs standalone; the keys must start with lower-case \
               `server.`, and other spellings become system properties (QuorumPeerConfig)",
 };
 const WEIGHTS: Rule = Rule {
     id: "voters/one-outweighs-all",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "every ZooKeeper quorum depends on the same server",
     because: "when groups are configured, a quorum is a majority by weight, not by number of \
               servers (QuorumHierarchical)",

@@ -12,7 +12,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         entry: "H12",
         difficulty: Difficulty::F1,
         meaning: "a standby NameNode becomes active without reading the old active's last edits",
-        plant: |rules| {
+        inject: |rules| {
             rules.promotion = &WITHOUT_CATCH_UP;
             rules.is_fatal = is_fatal_except_reads;
         },
@@ -23,7 +23,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a call that waited for the namesystem lock during a state transition is \
                   executed although the edit log is closed",
-        plant: |rules| rules.checks_role_again = false,
+        inject: |rules| rules.checks_role_again = false,
     },
     Bug {
         name: "HDFS-2709",
@@ -31,7 +31,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "a standby NameNode that fails partway through a segment keeps replaying it from \
                   the start, including edits already applied",
-        plant: |rules| {
+        inject: |rules| {
             rules.counts_part_of_a_stream = false;
             rules.ends_at_unfit_edit = false;
         },
@@ -42,7 +42,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "a NameNode ignores a read error in its final catch-up and becomes active \
                   without the last edits",
-        plant: |rules| rules.is_fatal = is_fatal_except_reads,
+        inject: |rules| rules.is_fatal = is_fatal_except_reads,
     },
     Bug {
         name: "HDFS-2794",
@@ -50,7 +50,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "edits are purged once the active NameNode's fsimages cover them, even if a \
                   standby has not read them",
-        plant: |rules| rules.keeps_extra_edits = false,
+        inject: |rules| rules.keeps_extra_edits = false,
     },
     Bug {
         name: "HDFS-2812",
@@ -58,7 +58,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a new active NameNode dates leases from their edits and closes files whose \
                   writers kept renewing them",
-        plant: |rules| rules.renews_leases = false,
+        inject: |rules| rules.renews_leases = false,
     },
     Bug {
         name: "HDFS-2874",
@@ -66,14 +66,14 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "a NameNode writes local edits before shared edits, so the local log can be \
                   ahead after a crash",
-        plant: |rules| rules.shared_first = false,
+        inject: |rules| rules.shared_first = false,
     },
     Bug {
         name: "HDFS-3891",
         entry: "H11",
         difficulty: Difficulty::F1,
         meaning: "a standby NameNode exits when it cannot read from a quorum of JournalNodes",
-        plant: |rules| rules.outlives_lost_quorum = false,
+        inject: |rules| rules.outlives_lost_quorum = false,
     },
     Bug {
         name: "HDFS-4591",
@@ -81,7 +81,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a call to a checkpointing standby NameNode blocks until the fsimage is saved, \
                   which delays client failover",
-        plant: |rules| {
+        inject: |rules| {
             rules.checks_role_first = false;
             rules.saves_beside_calls = false;
         },
@@ -92,7 +92,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a transition to active waits until the standby has uploaded its fsimage to the \
                   old active",
-        plant: |rules| rules.interrupts = |call| call != LongCall::ImageUpload,
+        inject: |rules| rules.interrupts = |call| call != LongCall::ImageUpload,
     },
     Bug {
         name: "HDFS-6089",
@@ -100,7 +100,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a transition to active waits for a pending log roll request, indefinitely if \
                   the old active is suspended",
-        plant: |rules| rules.interrupts = |call| call != LongCall::Roll,
+        inject: |rules| rules.interrupts = |call| call != LongCall::Roll,
     },
     Bug {
         name: "HDFS-13977",
@@ -108,7 +108,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a NameNode without local edits sends its whole backlog in one RPC, which \
                   JournalNodes reject as too large",
-        plant: |rules| rules.quorum_forces_sync = false,
+        inject: |rules| rules.quorum_forces_sync = false,
     },
     Bug {
         name: "HDFS-16322",
@@ -116,7 +116,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F1,
         meaning: "a destructive operation is executed again when the client retries it (upstream: \
                   truncate; modelled as delete)",
-        plant: |rules| rules.deletes_once = false,
+        inject: |rules| rules.deletes_once = false,
     },
     Bug {
         name: "HDFS-16689",
@@ -124,7 +124,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "with in-progress tailing, a new active catches up only on edits cached by a \
                   majority of the responding JournalNodes, possibly none",
-        plant: |rules| rules.catch_up.in_progress = true,
+        inject: |rules| rules.catch_up.in_progress = true,
     },
     Bug {
         name: "HDFS-16689-reverted",
@@ -132,7 +132,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "the first fix for HDFS-16689: with in-progress tailing, a new active applies \
                   edits that only one JournalNode has and that recovery may have discarded",
-        plant: |rules| {
+        inject: |rules| {
             rules.catch_up = CatchUp { in_progress: true, only_durable: false };
         },
     },

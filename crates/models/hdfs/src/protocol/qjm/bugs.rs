@@ -39,7 +39,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "an empty in-progress segment is treated as corrupt, which blocks every new \
                   writer",
-        plant: |rules| rules.journals.empty_is_none = false,
+        inject: |rules| rules.journals.empty_is_none = false,
     },
     Bug {
         name: "HDFS-3725",
@@ -47,7 +47,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a reader uses only the first JournalNode that responds, although its log may \
                   have gaps",
-        plant: |rules| rules.reader.manifests = 1,
+        inject: |rules| rules.reader.manifests = 1,
     },
     Bug {
         name: "HDFS-3726",
@@ -55,7 +55,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a JournalNode that missed a batch of edits receives and accepts later batches, \
                   leaving a gap",
-        plant: |rules| {
+        inject: |rules| {
             rules.writer.disables_lagging = false;
             rules.journals.follows = |_, _| Ok(());
         },
@@ -66,7 +66,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "batches carry no segment ID, so a JournalNode that missed a log roll appends to \
                   the old segment",
-        plant: |rules| rules.journals.follows = in_order,
+        inject: |rules| rules.journals.follows = in_order,
     },
     Bug {
         name: "HDFS-3799",
@@ -74,7 +74,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "recovery does not handle a segment that becomes unavailable with the only \
                   JournalNode that had it",
-        plant: |rules| rules.writer.lets_segments_vanish = false,
+        inject: |rules| rules.writer.lets_segments_vanish = false,
     },
     Bug {
         name: "HDFS-3845",
@@ -82,7 +82,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F3,
         meaning: "recovery prefers an accepted recovery decision to a newer writer's edits, and \
                   starting a segment does not clear that decision",
-        plant: |rules| {
+        inject: |rules| {
             rules.writer.rank = decisions_first;
             rules.journals.start_forgets_decision = false;
         },
@@ -93,21 +93,21 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::Amplifier,
         meaning: "JournalNodes do not track the committed txid, so they accept a recovery that \
                   discards committed edits",
-        plant: |rules| rules.writer.tells_commits = false,
+        inject: |rules| rules.writer.tells_commits = false,
     },
     Bug {
         name: "HDFS-3884",
         entry: "H08",
         difficulty: Difficulty::F1,
         meaning: "a reformatted JournalNode keeps the old committed txid and rejects the new log",
-        plant: |rules| rules.journals.format_forgets = false,
+        inject: |rules| rules.journals.format_forgets = false,
     },
     Bug {
         name: "HDFS-3906",
         entry: "H19",
         difficulty: Difficulty::F1,
         meaning: "recovery steps time out after 10 or 20 s, regardless of the segment's size",
-        plant: |rules| rules.writer.limits = original_timeouts,
+        inject: |rules| rules.writer.limits = original_timeouts,
     },
     Bug {
         name: "HDFS-3914",
@@ -115,7 +115,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a JournalNode that accepts a recovery keeps the replaced segment open and then \
                   fails to finalize it",
-        plant: |rules| rules.journals.accept_closes_segment = false,
+        inject: |rules| rules.journals.accept_closes_segment = false,
     },
     Bug {
         name: "HDFS-10659",
@@ -123,7 +123,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a JournalNode reinstalled with a copied VERSION file has no directory for \
                   recovery decisions and fails every recovery",
-        plant: |rules| rules.journals.makes_paxos_directory = false,
+        inject: |rules| rules.journals.makes_paxos_directory = false,
     },
     Bug {
         name: "HDFS-13145",
@@ -131,7 +131,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F1,
         meaning: "a reader stops at the JournalNodes' last known committed txid, although \
                   recovery finalized the segment at a later one",
-        plant: |rules| rules.reader.ends_at_commit = |_, _| true,
+        inject: |rules| rules.reader.ends_at_commit = |_, _| true,
     },
     Bug {
         name: "HDFS-16659",
@@ -139,7 +139,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a lagging JournalNode returns no edits instead of an error, which hides edits \
                   stored on a majority",
-        plant: |rules| rules.journals.admits_lag = false,
+        inject: |rules| rules.journals.admits_lag = false,
     },
     Bug {
         name: "HDFS-16690",
@@ -147,7 +147,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         difficulty: Difficulty::F2,
         meaning: "a JournalNode with a wiped disk formats itself and rejoins the quorum without \
                   its promised epoch",
-        plant: |rules| rules.journals.empty_abstains = false,
+        inject: |rules| rules.journals.empty_abstains = false,
     },
 ];
 

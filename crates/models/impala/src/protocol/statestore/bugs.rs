@@ -49,7 +49,7 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F1,
         meaning: "a catalogd whose last update was a full update misses a statestored restart and \
                   publishes nothing until metadata changes",
-        plant: |rules| rules.notices_restart = false,
+        inject: |rules| rules.notices_restart = false,
     },
     Bug {
         name: "IMPALA-12286",
@@ -57,7 +57,7 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F2,
         meaning: "a failed notification of a new active catalogd is not retried, so the \
                   coordinator keeps calling the dead one",
-        plant: |rules| rules.tells_again = false,
+        inject: |rules| rules.tells_again = false,
     },
     Bug {
         name: "IMPALA-12323",
@@ -65,7 +65,7 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F0,
         meaning: "a SYNC_DDL statement also waits for the standby catalogd, which receives no \
                   topic updates",
-        plant: |rules| rules.spares_standby = false,
+        inject: |rules| rules.spares_standby = false,
     },
     Bug {
         name: "IMPALA-12556",
@@ -73,7 +73,7 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F1,
         meaning: "two statestoreds started with statestore_force_active yield to each other, and \
                   each sees its peer as inactive",
-        plant: |rules| rules.pair.forced_compare = false,
+        inject: |rules| rules.pair.forced_compare = false,
     },
     Bug {
         name: "IMPALA-12849",
@@ -81,14 +81,14 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F1,
         meaning: "a standby catalogd executes requests from a coordinator that still treats it as \
                   active",
-        plant: |rules| rules.standby_refuses = false,
+        inject: |rules| rules.standby_refuses = false,
     },
     Bug {
         name: "IMPALA-13134",
         entry: "I03",
         difficulty: Difficulty::F1,
         meaning: "a SYNC_DDL statement hangs when its catalogd becomes standby",
-        plant: |rules| rules.ends_waiting = false,
+        inject: |rules| rules.ends_waiting = false,
     },
     Bug {
         name: "IMPALA-13159",
@@ -96,7 +96,7 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F1,
         meaning: "coordinators trust a new statestored's first membership list and cancel queries \
                   on daemons that have not registered yet",
-        plant: |rules| rules.has_grace = false,
+        inject: |rules| rules.has_grace = false,
     },
     Bug {
         name: "IMPALA-14227",
@@ -104,6 +104,6 @@ pub const BUGS: [Bug<Rules>; 8] = [
         difficulty: Difficulty::F1,
         meaning: "a catalogd that keeps its metadata at failover serves requests before applying \
                   the latest Metastore events",
-        plant: |rules| rules.catches_up = false,
+        inject: |rules| rules.catches_up = false,
     },
 ];

@@ -62,7 +62,7 @@ fn message_count_matches_closed_form() {
 #[test]
 fn request_executed_by_one_replica_survives_restarts_and_view_change() {
     let mut broken = Rules::CORRECT;
-    (crate::pbft::bugs::BUGS[1].plant)(&mut broken);
+    (crate::pbft::bugs::BUGS[1].inject)(&mut broken);
     for (rules, expected) in [(Rules::CORRECT, [1; 4]), (broken, [1, 0, 0, 0])] {
         let mut cluster = Cluster::new(4, rules);
         cluster.submit(1);

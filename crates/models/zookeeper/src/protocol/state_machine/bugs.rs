@@ -25,13 +25,13 @@ pub const BUGS: [Bug<SessionRules>; 2] = [
         entry: "Z24",
         difficulty: Difficulty::F1,
         meaning: "a closing session can create an ephemeral znode, which then outlives the session",
-        plant: |rules| rules.closing_is_marked = false,
+        inject: |rules| rules.closing_is_marked = false,
     },
     Bug {
         name: "ZOOKEEPER-2926",
         entry: "Z26",
         difficulty: Difficulty::F2,
         meaning: "a leader adds a session to its data tree before the session is committed",
-        plant: |rules| rules.enters_at_commit = false,
+        inject: |rules| rules.enters_at_commit = false,
     },
 ];

@@ -37,7 +37,7 @@ impl Harness {
     fn with_bug(bug: &str) -> Harness {
         let mut rules = SessionRules::UPSTREAM;
         let bug = BUGS.iter().find(|known| known.name == bug).expect("the node exists");
-        (bug.plant)(&mut rules);
+        (bug.inject)(&mut rules);
         Harness::with_rules(rules)
     }
 

@@ -16,7 +16,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         entry: "Z01",
         difficulty: Difficulty::F2,
         meaning: "a leader derives the new epoch from the last zxid and ignores acceptedEpoch",
-        plant: |rules| rules.leading.promised = |_, last| last.epoch(),
+        inject: |rules| rules.leading.promised = |_, last| last.epoch(),
     },
     Bug {
         name: "ZOOKEEPER-1154",
@@ -24,14 +24,14 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a leader sends a DIFF from a learner's last zxid although that zxid is not in \
                   the leader's history",
-        plant: |rules| rules.sync.remedy = |_, _| SyncStrategy::Diff,
+        inject: |rules| rules.sync.remedy = |_, _| SyncStrategy::Diff,
     },
     Bug {
         name: "ZOOKEEPER-1282",
         entry: "Z03",
         difficulty: Difficulty::F3,
         meaning: "a follower acknowledges NEWLEADER but does not write currentEpoch until UPTODATE",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::Log(LogScope::Committed),
                 NewLeaderStep::AwaitLog,
@@ -46,14 +46,14 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a leader proposes an epoch before persisting it, and may propose the same epoch \
                   again",
-        plant: |rules| rules.leading.may_propose = |_| true,
+        inject: |rules| rules.leading.may_propose = |_| true,
     },
     Bug {
         name: "ZOOKEEPER-1319",
         entry: "Z05",
         difficulty: Difficulty::F1,
         meaning: "a server with no history is treated as up to date",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.level = |learner, leader| learner == leader || learner == Zxid::ZERO;
         },
     },
@@ -63,7 +63,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F1,
         meaning: "a restarted leader accepts stale votes from its former followers and leads \
                   without any follower",
-        plant: |rules| {
+        inject: |rules| {
             rules.election.believed = |votes, leader, _, (me, _)| {
                 let leads = |state| state == PeerState::Leading;
                 leader == me || votes.get(&leader).is_some_and(|vote| leads(vote.state))
@@ -77,7 +77,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F3,
         meaning: "followers report different epochs depending on when they joined, so a returning \
                   server finds no matching quorum",
-        plant: |rules| rules.election.vote_takes_epoch = false,
+        inject: |rules| rules.election.vote_takes_epoch = false,
     },
     Bug {
         name: "ZOOKEEPER-1805",
@@ -85,7 +85,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F3,
         meaning: "votes for an established leader match only if all fields match, including \
                   election round and zxid",
-        plant: |rules| {
+        inject: |rules| {
             rules.election.agree = all_fields_equal;
         },
     },
@@ -95,7 +95,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a prospective leader saves uncommitted transactions, which reappear after a \
                   restart",
-        plant: |rules| rules.disk.newer = NewerSnapshots::PassedOver,
+        inject: |rules| rules.disk.newer = NewerSnapshots::PassedOver,
     },
     Bug {
         name: "ZOOKEEPER-1489",
@@ -103,14 +103,14 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "after log truncation, a follower keeps writing at the old offset and leaves a \
                   gap",
-        plant: |rules| rules.disk.reopens = false,
+        inject: |rules| rules.disk.reopens = false,
     },
     Bug {
         name: "ZOOKEEPER-2872",
         entry: "Z11",
         difficulty: Difficulty::F2,
         meaning: "a received snapshot is not synced to disk before later transactions are logged",
-        plant: |rules| rules.disk.snapshot_synced = |mode| mode != SyncMode::Snap,
+        inject: |rules| rules.disk.snapshot_synced = |mode| mode != SyncMode::Snap,
     },
     Bug {
         name: "ZOOKEEPER-3104",
@@ -118,7 +118,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a leader queues NEWLEADER before reading the state to send, so a learner saves \
                   a state whose newest changes it has undone",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.of_leader = &[
                 SyncStep::Plan,
                 SyncStep::Forward,
@@ -135,7 +135,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a received snapshot stays in memory without being saved, and the next leader \
                   sends only later transactions",
-        plant: |rules| {
+        inject: |rules| {
             rules.disk.keep = |ending| match ending {
                 ShutdownPhase::Syncing(SyncMode::Snap) => TreeRecovery::AsIs,
                 ShutdownPhase::Syncing(_)
@@ -151,7 +151,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F3,
         meaning: "a server that steps down votes with the zxid of its data tree, although its log \
                   is ahead",
-        plant: |rules| {
+        inject: |rules| {
             rules.disk.keep = |ending| match ending {
                 ShutdownPhase::Syncing(_) => TreeRecovery::Clear,
                 ShutdownPhase::Served | ShutdownPhase::Unserved | ShutdownPhase::Early => {
@@ -165,7 +165,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         entry: "Z15",
         difficulty: Difficulty::F3,
         meaning: "a follower acknowledges NEWLEADER before logging the transactions it received",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.at_new_leader = &[NewLeaderStep::PersistEpoch, NewLeaderStep::Acknowledge];
         },
     },
@@ -175,7 +175,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F3,
         meaning: "a follower acknowledges NEWLEADER while the received transactions are still \
                   being written to disk",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
                 NewLeaderStep::Log(LogScope::Committed),
@@ -189,7 +189,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a follower writes currentEpoch before that epoch's history, and can win an \
                   election without the history",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
                 NewLeaderStep::Log(LogScope::Committed),
@@ -203,7 +203,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         entry: "Z17",
         difficulty: Difficulty::F1,
         meaning: "a transaction ACK overtakes the NEWLEADER ACK, which the leader then ignores",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::Log(LogScope::All),
                 NewLeaderStep::AwaitLog,
@@ -218,7 +218,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F3,
         meaning: "transactions that a follower applied during sync are missing from what it later \
                   sends as leader",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.remembered = false;
             rules.sync.minds_gaps = false;
         },
@@ -229,7 +229,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "after a temporary disk failure, a server keeps unlogged transactions in memory \
                   and receives only later ones",
-        plant: |rules| rules.disk.ahead = |_, _| false,
+        inject: |rules| rules.disk.ahead = |_, _| false,
     },
     Bug {
         name: "ZOOKEEPER-3701",
@@ -237,7 +237,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a follower that cannot truncate its log on a full disk stops persisting \
                   transactions but still acknowledges them",
-        plant: |rules| rules.disk.minds_failed_cut = false,
+        inject: |rules| rules.disk.minds_failed_cut = false,
     },
     Bug {
         name: "ZOOKEEPER-4712",
@@ -245,21 +245,21 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a follower's log thread keeps running after it leaves its leader, and writes \
                   queued transactions after newer ones",
-        plant: |rules| rules.disk.log_end = LogEnd::LivesOn,
+        inject: |rules| rules.disk.log_end = LogEnd::LivesOn,
     },
     Bug {
         name: "ZOOKEEPER-261",
         entry: "Z22",
         difficulty: Difficulty::F2,
         meaning: "a server that lost its disk votes as a new server although db.autocreate is off",
-        plant: |rules| rules.disk.amnesiac_votes = true,
+        inject: |rules| rules.disk.amnesiac_votes = true,
     },
     Bug {
         name: "ZOOKEEPER-2325",
         entry: "Z23",
         difficulty: Difficulty::F1,
         meaning: "a server with a log but no snapshot treats the log as its complete history",
-        plant: |rules| rules.disk.trusts_log_alone = true,
+        inject: |rules| rules.disk.trusts_log_alone = true,
     },
     Bug {
         name: "ZOOKEEPER-4837",
@@ -267,7 +267,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "after log truncation, a follower loads a snapshot newer than the truncation \
                   point",
-        plant: |rules| rules.disk.newer = NewerSnapshots::Loaded,
+        inject: |rules| rules.disk.newer = NewerSnapshots::Loaded,
     },
     Bug {
         name: "ZOOKEEPER-3127",
@@ -275,35 +275,35 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F1,
         meaning: "a snapshot is named with the zxid of a multi but contains only its first \
                   operation",
-        plant: |rules| rules.disk.processed_at = Progress::FirstPart,
+        inject: |rules| rules.disk.processed_at = Progress::FirstPart,
     },
     Bug {
         name: "ZOOKEEPER-3144",
         entry: "Z27",
         difficulty: Difficulty::F1,
         meaning: "a snapshot is named with the zxid of a transaction that it does not contain yet",
-        plant: |rules| rules.disk.processed_at = Progress::Begun,
+        inject: |rules| rules.disk.processed_at = Progress::Begun,
     },
     Bug {
         name: "ZOOKEEPER-2247",
         entry: "Z28",
         difficulty: Difficulty::F1,
         meaning: "a server whose log thread has died keeps its role and continues to ping",
-        plant: |rules| rules.leading.minds_its_log = false,
+        inject: |rules| rules.leading.minds_its_log = false,
     },
     Bug {
         name: "ZOOKEEPER-2930",
         entry: "Z29",
         difficulty: Difficulty::F2,
         meaning: "connecting to an unresponsive server blocks the sending of votes",
-        plant: |rules| rules.election.dials = DialMode::InTurn,
+        inject: |rules| rules.election.dials = DialMode::InTurn,
     },
     Bug {
         name: "ZOOKEEPER-2164",
         entry: "Z30",
         difficulty: Difficulty::F1,
         meaning: "a joining server sends an address at which its peer cannot connect back to it",
-        plant: |rules| rules.election.dials_back = false,
+        inject: |rules| rules.election.dials_back = false,
     },
     Bug {
         name: "ZOOKEEPER-1277",
@@ -311,14 +311,14 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F0,
         meaning: "the zxid counter (shortened in the model) overflows into the next epoch without \
                   an election",
-        plant: |rules| rules.leading.next = next_with_overflow,
+        inject: |rules| rules.leading.next = next_with_overflow,
     },
     Bug {
         name: "ZOOKEEPER-1653",
         entry: "Z32",
         difficulty: Difficulty::F2,
         meaning: "a server that crashes between writing its history and its epoch cannot restart",
-        plant: |rules| rules.disk.epoch_found = |file, _, _| file,
+        inject: |rules| rules.disk.epoch_found = |file, _, _| file,
     },
     Bug {
         name: "ZOOKEEPER-2307",
@@ -326,7 +326,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a server keeps an acceptedEpoch that it failed to persist, and at restart finds \
                   an epoch that it never accepted",
-        plant: |rules| rules.disk.epoch_after_file = false,
+        inject: |rules| rules.disk.epoch_after_file = false,
     },
     Bug {
         name: "ZOOKEEPER-2172",
@@ -334,7 +334,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a learner treats a reconfig committed between NEWLEADER and UPTODATE as an \
                   ordinary commit and keeps the old voters",
-        plant: |rules| rules.sync.activates = |_| false,
+        inject: |rules| rules.sync.activates = |_| false,
     },
     Bug {
         name: "ZOOKEEPER-962",
@@ -342,7 +342,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F1,
         meaning: "a learner misses a transaction that commits after the leader reads its log but \
                   before forwarding starts",
-        plant: |rules| {
+        inject: |rules| {
             rules.sync.minds_gaps = false;
             rules.sync.of_leader = &[
                 SyncStep::Plan,
@@ -359,7 +359,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F1,
         meaning: "a principal without a host name is not checked against the members' hosts, so a \
                   non-member can join",
-        plant: |rules| {
+        inject: |rules| {
             rules.authorized = |principal, hosts| {
                 principal == Principal::Bare || is_member_principal(principal, hosts)
             };
@@ -371,7 +371,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "transactions that a follower applied after log truncation remain only in memory \
                   if the sync is interrupted",
-        plant: |rules| {
+        inject: |rules| {
             // Every release has this gap. Without it no COMMIT comes between TRUNC and NEWLEADER.
             rules.sync.of_leader = &[
                 SyncStep::Plan,

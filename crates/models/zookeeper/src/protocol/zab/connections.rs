@@ -221,7 +221,7 @@ mod tests {
     fn with_bug(bug: &str) -> Connections {
         let mut rules = Rules::V3_9;
         let bug = BUGS.iter().find(|known| known.name == bug).expect("the bug is registered");
-        (bug.plant)(&mut rules);
+        (bug.inject)(&mut rules);
         Connections::new(&Settings::sample(2, 3), rules.election)
     }
 

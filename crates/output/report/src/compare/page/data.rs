@@ -174,7 +174,7 @@ fn site_latencies(layout: &Layout) -> Vec<Value> {
 fn findings_json(checked: &CheckReport) -> Vec<Value> {
     let findings = checked.findings.iter().map(|finding| {
         let severity = match finding.rule.severity {
-            Severity::Lethal => "lethal",
+            Severity::Critical => "lethal",
             Severity::Warning => "warning",
             Severity::Note => "note",
         };

@@ -206,8 +206,8 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let resolution =
         measure.resolution.map(|span| format!(", one every {} s", decimal::rounded(span)));
     let (name, rate) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
-    let noticeable = decimal::rounded(measure.noticeable);
-    line(page, &format!("{name}  {total} requests{rate}; outage threshold {noticeable} s"));
+    let threshold = decimal::rounded(measure.outage_threshold);
+    line(page, &format!("{name}  {total} requests{rate}; outage threshold {threshold} s"));
     let mut row = |label: &str, text: &str| line(page, &format!("  {label:<15}{text}"));
 
     match (measure.worst, measure.rto) {
@@ -395,10 +395,10 @@ fn split_brain_text(record: &Record, resource: &ResourceRecord) -> (Ink, Vec<Str
             (Ink::Bad, Some(format!("divergence: {counts}")))
         }
     };
-    let dual = rounded(found.dual_belief);
+    let dual = rounded(found.dual_active);
     let more = if found.dual_is_open { "> " } else { "" };
     let dual_active =
-        (!found.dual_belief.is_zero()).then(|| format!("dual active for {more}{dual}"));
+        (!found.dual_active.is_zero()).then(|| format!("dual active for {more}{dual}"));
     let dated = [
         (service, found.first_at()),
         (dual_active, found.first[0].as_ref().map(|moment| moment.at)),

@@ -87,7 +87,7 @@ const HEALTH_SHORT: Rule = Rule {
 };
 const HEALTH_DISABLED: Rule = Rule {
     id: "timeouts/health-check-endless",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "the NameNode health check has no timeout",
     because: "0 disables the timeout; the TCP connection to a hung NameNode stays open, so its \
               failover controller keeps the lock (HealthMonitor, ipc.Client)",

@@ -40,14 +40,14 @@ pub(super) const HEALTH_SLOW: Rule = Rule {
 };
 pub(super) const GRACEFUL_UNLIMITED: Rule = Rule {
     id: "timeouts/graceful-fence-endless",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "graceful fencing has no timeout",
     because: "0 disables the timeout, and fencing methods run only after the request to step down \
               has failed (FailoverController.tryGracefulFence)",
 };
 pub(super) const PING_ZERO: Rule = Rule {
     id: "timeouts/ping-interval-zero",
-    severity: Severity::Lethal,
+    severity: Severity::Critical,
     title: "a ping interval of 0 disables all RPC timeouts",
     because: "the RPC client checks its timeout only when a ping is due; with an interval of 0 \
               the socket blocks indefinitely (ipc.Client.Connection)",

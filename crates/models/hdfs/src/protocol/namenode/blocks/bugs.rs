@@ -12,7 +12,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F1,
         meaning: "a new active NameNode deletes excess replicas while still counting replicas \
                   that the old active has invalidated",
-        plant: |rules| rules.doubts_after_failover = false,
+        inject: |rules| rules.doubts_after_failover = false,
     },
     Bug {
         name: "HDFS-2742",
@@ -20,7 +20,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F1,
         meaning: "a standby NameNode processes queued block reports only at promotion, after \
                   newer reports",
-        plant: |rules| {
+        inject: |rules| {
             rules.looks_at_each_edit = false;
             rules.newest_counts = false;
             rules.forgives_old_news = false;
@@ -31,7 +31,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         entry: "H27",
         difficulty: Difficulty::F2,
         meaning: "a NameNode does not re-evaluate safe mode when edits change the block count",
-        plant: |rules| rules.counts_after_edits = false,
+        inject: |rules| rules.counts_after_edits = false,
     },
     Bug {
         name: "HDFS-6289",
@@ -39,7 +39,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F2,
         meaning: "block reports from a dead DataNode stay queued and make the next transition to \
                   active fail",
-        plant: |rules| rules.forgets_the_dead = false,
+        inject: |rules| rules.forgets_the_dead = false,
     },
     Bug {
         name: "HDFS-12914",
@@ -47,7 +47,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F1,
         meaning: "a NameNode drops a full block report whose lease has expired, but the DataNode \
                   treats it as accepted",
-        plant: |rules| rules.refuses_late_reports = false,
+        inject: |rules| rules.refuses_late_reports = false,
     },
     Bug {
         name: "HDFS-17453",
@@ -55,7 +55,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F2,
         meaning: "a superseded block report stays queued on the standby NameNode and is applied \
                   at promotion",
-        plant: |rules| rules.newest_counts = false,
+        inject: |rules| rules.newest_counts = false,
     },
     Bug {
         name: "HDFS-17861",
@@ -63,6 +63,6 @@ pub const BUGS: [Bug<Rules>; 7] = [
         difficulty: Difficulty::F2, // catalogued as F1, but from a guessed cause
         meaning: "lease recovery removes an empty last block without logging an edit when it \
                   cannot close the file; standbys cannot apply the later close",
-        plant: |rules| rules.logs_removed_block = false,
+        inject: |rules| rules.logs_removed_block = false,
     },
 ];

@@ -73,7 +73,7 @@ fn elected(effects: &[Effect]) -> Option<u32> {
 fn with_bug(bug: &str) -> Rules {
     let mut rules = Rules::V3_9;
     let bug = BUGS.iter().find(|known| known.name == bug).expect("the bug is registered");
-    (bug.plant)(&mut rules);
+    (bug.inject)(&mut rules);
     rules
 }
 

@@ -29,7 +29,7 @@ fn each_rule_of_zab_is_needed() {
         }
         ablate(&mut rules);
         for bug in BUGS.iter().filter(|bug| bug.name == name) {
-            (bug.plant)(&mut rules);
+            (bug.inject)(&mut rules);
         }
         let violation = first_violation(rules, 5, faults, count);
         println!("{name}: {violation:?}");

@@ -22,7 +22,7 @@ use super::{Options, options};
 fn with_bug(name: &str) -> Rules {
     let mut rules = Rules::V3_9;
     let bug = BUGS.iter().find(|bug| bug.name == name).expect("the bug is registered");
-    (bug.plant)(&mut rules);
+    (bug.inject)(&mut rules);
     rules
 }
 

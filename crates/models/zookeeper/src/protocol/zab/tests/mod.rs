@@ -116,7 +116,7 @@ fn kills_lose_commits_under_older_rules() {
     let consistent = consistent_tree_rules();
     let mut logs_late = consistent;
     let bug = BUGS.iter().find(|bug| bug.name == "ZOOKEEPER-3911").expect("the bug is registered");
-    (bug.plant)(&mut logs_late);
+    (bug.inject)(&mut logs_late);
     assert!(0 < losses(Rules::V3_8_4));
     assert_eq!(losses(consistent), 0);
     assert!(0 < losses(logs_late));
