@@ -12,7 +12,6 @@ use std::sync::LazyLock;
 
 use hadr_integrations::hadoop::{Files, import};
 use hadr_scenario::{FileReader, Vocabulary, load};
-use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 
 macro_rules! example {
@@ -49,7 +48,7 @@ impl FileReader for Folder<'_> {
 
 fuzz_target!(|bytes: &[u8]| {
     static VOCABULARY: LazyLock<Vocabulary> =
-        LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+        LazyLock::new(|| Vocabulary::of(&hadr_integrations::registry()));
     let Some((which, bytes)) = bytes.split_first() else { return };
     let mut folder = Folder(EXAMPLE);
     let replaced = &mut folder.0[usize::from(*which) % EXAMPLE.len()];

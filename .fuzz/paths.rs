@@ -10,9 +10,8 @@
 use std::sync::LazyLock;
 
 use hadr_import::{FolderReader, Inputs, import_paths};
-use hadr_scenario::{FileReader, Vocabulary, load};
 use hadr_integrations::IMPORTERS;
-use hadr::systems::Registry;
+use hadr_scenario::{FileReader, Vocabulary, load};
 use libfuzzer_sys::fuzz_target;
 
 const NAMES: [&str; 6] =
@@ -39,7 +38,7 @@ impl FolderReader for Files<'_> {
 
 fuzz_target!(|bytes: &[u8]| {
     static VOCABULARY: LazyLock<Vocabulary> =
-        LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+        LazyLock::new(|| Vocabulary::of(&hadr_integrations::registry()));
     let Some((selector, bytes)) = bytes.split_first() else { return };
     let mut files = Files(vec![(NAMES[usize::from(selector / 2) % NAMES.len()], bytes)]);
     files.0.extend(SITES.into_iter().filter(|_| selector % 2 == 1));

@@ -10,7 +10,6 @@
 use std::sync::LazyLock;
 
 use hadr_scenario::{FileReader, Vocabulary, load};
-use hadr::systems::Registry;
 use libfuzzer_sys::fuzz_target;
 
 struct SingleFile<'a>(&'a [u8]);
@@ -23,7 +22,7 @@ impl FileReader for SingleFile<'_> {
 
 fuzz_target!(|bytes: &[u8]| {
     static VOCABULARY: LazyLock<Vocabulary> =
-        LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+        LazyLock::new(|| Vocabulary::of(&hadr_integrations::registry()));
     for path in ["a.toml", "a.json"] {
         let _ = load(path, &[], &SingleFile(bytes), &VOCABULARY);
     }

@@ -60,7 +60,7 @@ fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
 }
 
 fn main() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     bench_shrinking("hdfs-ha-busy", "HDFS-3891", &registry);
     bench_shrinking("zookeeper", "ZOOKEEPER-1154", &registry);
     let vocabulary = Vocabulary::of(&registry);

@@ -17,7 +17,6 @@ use std::error::Error;
 use std::time::Instant;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::model::Registry;
 use hadr_recovery::cost::annual_cost;
 use hadr_scenario::assumptions::price_list::PriceList;
 use plotters::prelude::*;
@@ -56,7 +55,7 @@ fn rack_loss(design: &str, datanodes: &str) -> f64 {
 
 /// Annual cost in millions, at the default prices.
 fn price(design: &str, stored_tb: u32) -> f64 {
-    let design = cases::scenario(&format!("{SITES}/{design}"), &[], &Registry::builtin());
+    let design = cases::scenario(&format!("{SITES}/{design}"), &[], &hadr_integrations::registry());
     let mut prices = PriceList::default();
     let data = &mut prices.data;
     let stored_tb = f64::from(stored_tb);

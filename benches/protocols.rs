@@ -79,7 +79,7 @@ fn memory() -> Option<String> {
 }
 
 fn main() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let open = |name, watch| {
         let scenario = cases::scenario(name, &[], &registry);
         let session = Session::open(scenario, registry.clone(), 0, watch);

@@ -85,9 +85,11 @@ pub mod clients {
 pub mod systems {
     pub use hadr_core::model::{
         Arrival, BugSpec, Build, Builder, ClientSpec, Difficulty, EventSpec, InterfaceSpec,
-        KeySection, Placed, Registry, RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, System,
+        KeySection, Placed, RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, System,
         TracepointSpec,
     };
+
+    pub use crate::extend::Registry;
 
     /// HDFS.
     pub mod hdfs {

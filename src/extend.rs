@@ -37,7 +37,37 @@
 #![warn(missing_docs)]
 
 pub use hadr_core::engine::{Ctx, Input, Process};
-pub use hadr_core::model::registry::{Builder, Registry, RoleSpec, System};
+pub use hadr_core::model::registry::{Builder, RoleSpec, System};
+
+/// The systems available to a run. It dereferences to their roles, services and other tables.
+#[derive(Clone)]
+pub struct Registry(pub(crate) hadr_core::model::Registry);
+
+impl Registry {
+    /// The systems that come with hadr.
+    pub fn builtin() -> Registry {
+        Registry(hadr_integrations::registry())
+    }
+
+    /// A registry without systems.
+    pub fn empty() -> Registry {
+        Registry(hadr_core::model::Registry::empty())
+    }
+
+    /// Adds a system.
+    #[must_use]
+    pub fn with(self, system: System) -> Registry {
+        Registry(self.0.with(system))
+    }
+}
+
+impl std::ops::Deref for Registry {
+    type Target = hadr_core::model::Registry;
+
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
 
 /// A server role whose processes `build` creates. They are named `NAME1`, `NAME2` and so on, and
 /// read the configuration family `NAME`. Set other fields with struct update syntax.

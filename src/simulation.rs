@@ -43,7 +43,7 @@ impl Simulation {
     /// ```
     pub fn builder(file: &str) -> SimulationBuilder {
         let spec = RunSpec { scenario: file.to_string(), ..RunSpec::default() };
-        SimulationBuilder { spec, registry: Registry::builtin() }
+        SimulationBuilder { spec, registry: hadr_integrations::registry() }
     }
 
     /// The scenario with its includes, overrides and disaster applied.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use hadr::systems::Registry;
 use hadr_allocator as _;
+use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
@@ -35,7 +35,7 @@ pub(crate) fn scenario(name: &str, sets: &[String], registry: &Registry) -> Arc<
 
 /// Opens a session with the default seed of `hadr run`.
 pub(crate) fn open(name: &str, sets: &[String]) -> Session {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let scenario = scenario(name, sets, &registry);
     Session::open(scenario, registry, 0, Watch::default()).expect("the scenario is valid")
 }

@@ -34,7 +34,8 @@ pub(super) struct CacheArgs {
 impl CacheArgs {
     pub(super) fn open(&mut self, registry: &Registry) -> Result<Option<Arc<DiskCache>>, Failure> {
         // A custom system may run an external program, and mutations are chosen at run time.
-        let is_standard = model_versions(registry) == model_versions(&Registry::builtin());
+        let is_standard =
+            model_versions(registry) == model_versions(&hadr_integrations::registry());
         if self.no_cache || !is_standard || hadr_core::mutations::ENABLED {
             return Ok(None);
         }

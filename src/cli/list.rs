@@ -124,11 +124,6 @@ const FAULTS: &[(&str, &str)] = &[
     ("misconfigure", "restart a process with one wrong configuration value"),
 ];
 
-/// One line for each `model/` property, with its name, kind and description. The kind says what
-/// is checked: an `action` of a server, the `state` of a model, or the responses to a `client`.
-/// A test compares the names with those in the models.
-const INVARIANTS: &str = include_str!("invariants.tsv");
-
 pub(super) fn run(args: &ListArgs, registry: &Registry) -> Outcome {
     let topic = args.topic.map_or("topics".to_string(), |topic| topic.row()[0].clone());
     let table = match args.topic {
@@ -228,7 +223,7 @@ impl Topic {
             }
             Topic::Commands => described!(registry.commands()),
             Topic::Properties => described!(properties()),
-            Topic::Invariants => invariants(),
+            Topic::Invariants => invariants(registry),
             Topic::Bugs => described!(registry.bugs()),
             Topic::Faults => Table::new(DESCRIBED, FAULTS.iter().map(|&(name, text)| [name, text])),
             Topic::FaultFamilies => Table::new(DESCRIBED, fault_coverage::families()),
@@ -293,9 +288,11 @@ fn about(path: &str) -> Result<String, Error> {
     Ok(text_in(with_includes).unwrap_or_default())
 }
 
-fn invariants() -> Table {
-    let rows = INVARIANTS.lines().map(|line| line.split('\t').map(str::to_string).collect());
-    Table { columns: vec!["name", "kind", "description"], rows: rows.collect() }
+fn invariants(registry: &Registry) -> Table {
+    let invariants = hadr_runner::invariants(registry).into_iter();
+    let rows =
+        invariants.map(|invariant| [invariant.name, invariant.kind.name(), invariant.meaning]);
+    Table::new(["name", "kind", "description"], rows)
 }
 
 fn keys(registry: &Registry) -> Table {

@@ -154,7 +154,8 @@ impl From<Error> for Failure {
 type Outcome = Result<(), Failure>;
 
 /// Runs the CLI with the systems in `registry`, which may include custom ones.
-pub fn run(registry: Registry) -> ExitCode {
+pub fn run(registry: crate::extend::Registry) -> ExitCode {
+    let registry = registry.0;
     campaign::respect_nohup();
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);

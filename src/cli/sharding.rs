@@ -7,9 +7,10 @@ use std::sync::{Arc, OnceLock};
 
 use clap::Args;
 use hadr_campaign::shard::{ShardIndex, interleave};
-use hadr_core::model::Registry;
+use hadr_core::model::{FactTables, Registry};
 use hadr_report::shard::{self, Shard};
 use hadr_report::versions::{Versions, model_versions};
+use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -83,6 +84,22 @@ fn parse_shard(text: &str) -> Result<ShardIndex, String> {
         .ok_or("expected K/N with K from 1 to N, such as 3/8".to_string())
 }
 
+/// One line of a shard file.
+pub(super) trait Piece: Serialize + DeserializeOwned {
+    /// Adds what the line does not store.
+    fn restore_facts(&mut self, _facts: &FactTables) {}
+}
+
+impl Piece for Vec<Record> {
+    fn restore_facts(&mut self, facts: &FactTables) {
+        self.iter_mut().for_each(|record| record.restore_facts(facts));
+    }
+}
+
+impl Piece for hadr_fuzz::batch::BatchSummary {}
+
+impl Piece for hadr_campaign::long_horizon::Replication {}
+
 /// Describes a campaign across all of its shards.
 pub(super) struct Campaign<'a> {
     /// The equivalent unsharded command.
@@ -108,10 +125,7 @@ impl ShardArgs {
     }
 
     /// Like [`Self::gather`], but passes `run` the checkpoint of an interrupted campaign.
-    pub(super) fn resume<
-        T: Serialize + DeserializeOwned,
-        K: Clone + Serialize + DeserializeOwned,
-    >(
+    pub(super) fn resume<T: Piece, K: Clone + Serialize + DeserializeOwned>(
         &self,
         campaign: &Campaign<'_>,
         run: impl FnOnce(&Checkpoint<K>) -> Result<Vec<T>, Failure>,
@@ -177,9 +191,14 @@ impl ShardArgs {
     }
 
     /// The `count` replications or batches of the merged shards, in campaign order.
-    pub(super) fn merged_pieces<T: DeserializeOwned>(&self, count: u64) -> Result<Vec<T>, Failure> {
+    pub(super) fn merged_pieces<T: Piece>(
+        &self,
+        count: u64,
+        registry: &Registry,
+    ) -> Result<Vec<T>, Failure> {
         let read = |(path, shard): &(String, Shard)| {
-            let pieces = shard.pieces().map_err(|reason| format!("{path}: {reason}"))?;
+            let mut pieces = shard.pieces::<T>().map_err(|reason| format!("{path}: {reason}"))?;
+            pieces.iter_mut().for_each(|piece| piece.restore_facts(registry.facts()));
             match pieces.len() as u64 == shard.part.size(count) {
                 true => Ok(pieces),
                 false => Err(format!("{path}: the shard has too few or too many runs; rerun it")),
@@ -191,7 +210,7 @@ impl ShardArgs {
 
     /// Returns all results, from merged shards or by calling `run`. With `--shard`, writes the
     /// shard file and returns `None`.
-    pub(super) fn gather<T: Serialize + DeserializeOwned>(
+    pub(super) fn gather<T: Piece>(
         &self,
         campaign: &Campaign<'_>,
         run: impl FnOnce() -> Result<Vec<T>, Failure>,
@@ -215,7 +234,7 @@ impl ShardArgs {
                      them, or rerun all shards"
                 )));
             }
-            return self.merged_pieces(campaign.pieces).map(Some);
+            return self.merged_pieces(campaign.pieces, campaign.registry).map(Some);
         }
         let pieces = run()?;
         let Some(part) = self.shard else { return Ok(Some(pieces)) };

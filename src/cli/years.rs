@@ -148,7 +148,7 @@ impl YearsArgs {
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
         let simplest = estimate.whole.broken.iter().map(|broken| broken.simplest);
         let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
-        let mut json = hadr_report::years::json(&design.name, &estimate, &repeat);
+        let mut json = hadr_report::years::json(design, &estimate, &repeat);
         notes::write_to(&notes, &mut json);
         let json = hadr_report::pretty(&self.parts.labelled(json));
         files.push((JSON_FILE.to_string(), json.clone()));
@@ -157,7 +157,7 @@ impl YearsArgs {
         match self.output.format {
             Format::Text => {
                 let page =
-                    hadr_report::years::text(&design.name, &estimate, &repeat, self.output.paint());
+                    hadr_report::years::text(design, &estimate, &repeat, self.output.paint());
                 let notes = notes::screen(&notes, NoteStyle::complete(self.output.paint(), 1));
                 self.output.print(&format!("{page}{notes}reproduce: {}", self.reproduce()));
                 self.output

@@ -99,7 +99,7 @@ impl Compare {
         Compare {
             spec: CompareSpec { files, mode: Mode::Auto, ..CompareSpec::default() },
             runs: None,
-            registry: Registry::builtin(),
+            registry: hadr_integrations::registry(),
             jobs: None,
             checkpoint_folder: None,
             cache: None,

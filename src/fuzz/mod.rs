@@ -71,7 +71,7 @@ impl Fuzz {
     pub fn of(file: &str) -> Fuzz {
         Fuzz {
             file: file.to_string(),
-            registry: Registry::builtin(),
+            registry: hadr_integrations::registry(),
             sets: Vec::new(),
             injected_bugs: Vec::new(),
             also: Vec::new(),

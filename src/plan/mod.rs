@@ -141,7 +141,7 @@ impl Planner {
     /// # Errors
     /// Fails if the input is invalid or a run aborts. Targets that no plan meets are a result.
     pub fn run(&self) -> Result<PlanReport, Error> {
-        let registry = Registry::builtin();
+        let registry = hadr_integrations::registry();
         let cache = DiskCache::runs_in(self.cache.clone(), &registry);
         let outcome = catch_panic(self.reproduce(), || self.search(&registry, &cache, None))?;
 

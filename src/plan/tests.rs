@@ -1,6 +1,5 @@
 use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::Confidence;
-use hadr_core::model::Registry;
 use hadr_plan::estate::{EstateFile, NamedFiles};
 use hadr_plan::{Environment, Sampling, exhaustive_cost, plan};
 use hadr_runner::run_cache::RunCache;
@@ -28,7 +27,7 @@ fn bundled_estates_are_valid() {
 #[ignore = "run by .ci/long plans"]
 fn pruning_agrees_with_simulating_every_option() {
     let cache = RunCache::default();
-    let evaluator = Evaluator::new(&Registry::builtin(), &cache, None);
+    let evaluator = Evaluator::new(&hadr_integrations::registry(), &cache, None);
     let environment = Environment { evaluator, files: &Disk };
     let confidence = Confidence::new(75.0, 80.0).unwrap();
     let sampling = Sampling { confidence, max_runs: Some(20), ..Sampling::default() };

@@ -1,6 +1,5 @@
 //! Checks the annual cost model against explicit sums, and its handling of invalid price files.
 
-use hadr_core::model::Registry;
 use hadr_recovery::cost::annual_cost;
 use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
@@ -30,7 +29,7 @@ fn design(site_count: usize, more: &str) -> Scenario {
         sites.collect::<String>(),
         racks.join(","),
     );
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     match load("design.toml", &[], &Text(text), &vocabulary).map(|loaded| loaded.document) {
         Ok(Document::Scenario(scenario)) => *scenario,
         Ok(Document::Disaster(_)) => panic!("it has a topology"),

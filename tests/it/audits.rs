@@ -1,7 +1,6 @@
 //! Every service that acknowledges writes notices when they are lost.
 
 use hadr::{Record, Simulation, Verdict};
-use hadr_runner::record::ServiceRecord;
 use serde_json::Value;
 
 use crate::cli::{Folder, outcome};
@@ -69,7 +68,7 @@ fn restore_loses_writes_that_cannot_be_read_back() {
         assert!((105..=121).contains(&(loss.span().as_millis() / 1_000)), "{service}: {loss:?}");
         let claim = format!("{service} lost {} acknowledged writes", loss.lost_ops);
         assert!(record.violations.iter().any(|it| it.claim == claim), "{service}");
-        assert!(!ServiceRecord::writes_without_audit(service));
+        assert!(!record.services[0].facts.writes_without_audit());
     }
 }
 
@@ -99,7 +98,7 @@ fn log_gives_no_rpo_if_its_store_is_down_or_abandoned() {
 
 #[test]
 fn every_bundled_writer_is_read_back() {
-    let registry = hadr_core::model::Registry::builtin();
+    let registry = hadr_integrations::registry();
     let writers = registry.services().filter(|service| service.writes);
     for service in writers {
         let scenario = SCENARIOS.iter().find(|(prefix, _)| service.name.starts_with(prefix));
@@ -111,7 +110,7 @@ fn every_bundled_writer_is_read_back() {
         let own = record.services.iter().find(|one| one.name == service.name).expect(service.name);
         let loss = own.measure.loss.unwrap_or_else(|| panic!("{} wrote nothing", service.name));
         assert_eq!((loss.unaudited, loss.lost_ops), (0, 0), "{}", service.name);
-        assert!(!ServiceRecord::writes_without_audit(service.name));
+        assert!(!own.facts.writes_without_audit());
     }
 }
 

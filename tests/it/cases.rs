@@ -6,7 +6,6 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use hadr_campaign::expect::unmet_expectations;
 use hadr_campaign::pool::Pool;
-use hadr_core::model::Registry;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Statistic;
 use hadr_scenario::{Document, FileReader, Loaded, Vocabulary, load};
@@ -55,7 +54,7 @@ pub(crate) const CASE_EVENT_BUDGET: u64 = 100_000;
 /// Checks the files in parallel, with as many seeds as `events_max` allows and at least one.
 /// Statistical expectations are checked only if all seeds ran.
 fn check_all(paths: Vec<PathBuf>, events_max: u64) {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let mut failures = String::new();
     let mut cases = Vec::new();

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use hadr_check::{Design, Finding, Origin, Severity};
-use hadr_core::model::Registry;
 use hadr_import::Imported;
 use hadr_integrations::check;
 use hadr_integrations::hadoop::{Files as Paths, import};
@@ -451,7 +450,7 @@ const NOT_FOUND: &[(&[&str], &str)] = &[
 #[test]
 #[ignore = "run by .ci/long commands"]
 fn edits_produce_expected_findings_and_fixes() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let mut failures = String::new();
     for (changes, rule, phrases) in FOUND {
         let all = findings(changes, &vocabulary);
@@ -478,7 +477,7 @@ fn edits_produce_expected_findings_and_fixes() {
 /// The table was generated with Hadoop's and ZooKeeper's own parsers.
 #[test]
 fn validity_agrees_with_upstream_parsers() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let table = include_str!("../data/parsers/lines.tsv").replace("\"\"", "");
     let rows = Vec::from_iter(table.lines().skip(1).map(|row| Vec::from_iter(row.split('\t'))));
     let differs = |row: &&Vec<&str>| {
@@ -495,7 +494,7 @@ fn validity_agrees_with_upstream_parsers() {
 
 #[test]
 fn reports_shared_journal_and_disjoint_quorums() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let copied = "dfs.namenode.shared.edits.dir.ns1 = qjournal://j1:8485;j2:8485;j3:8485/ns2";
     assert!(
         try_lines(&["NS2", copied], &vocabulary)
@@ -514,6 +513,6 @@ fn imports_single_property_include() {
         ("b.xml", "<property name='fs.defaultFS' value='hdfs://far:8020'/>"),
     ]);
     let paths = Paths { core_site: vec!["a.xml".to_string()], ..Paths::default() };
-    let imported = import(&paths, &files, &Vocabulary::of(&Registry::builtin()));
+    let imported = import(&paths, &files, &Vocabulary::of(&hadr_integrations::registry()));
     assert!(imported.is_ok_and(|imported| imported.toml.contains("far")));
 }

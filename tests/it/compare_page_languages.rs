@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::model::Registry;
 use hadr_scenario::Vocabulary;
 
 use super::cli::{Folder, KILL, SMALL};
@@ -95,7 +94,7 @@ fn every_built_in_description_has_a_translation() {
 fn every_phase_has_a_translation() {
     let texts = file("crates/output/report/src/compare/page/texts.json");
     let texts: serde_json::Value = serde_json::from_str(&texts).unwrap();
-    let mut phases = Vocabulary::of(&Registry::builtin()).phases;
+    let mut phases = Vocabulary::of(&hadr_integrations::registry()).phases;
     phases.retain(|phase| texts.get(format!("phase.{phase}")).is_none());
     assert_eq!(phases, [""; 0]);
 }

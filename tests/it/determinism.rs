@@ -215,7 +215,7 @@ fn shared_warm_up_preserves_results() {
             Some(Arc::new(hadr_scenario::Scenario { faults, ..(**first).clone() }))
         })
         .collect();
-    let registry = Arc::new(hadr_core::model::Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let warm_ups = WarmUps::new(&scenarios, registry.clone(), Watch::default());
     for (at, scenario) in scenarios.iter().flatten().enumerate() {
         let whole = Session::open(scenario.clone(), registry.clone(), 5, Watch::default());

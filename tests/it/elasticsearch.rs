@@ -1,6 +1,5 @@
 //! Elasticsearch's quorums, durability, allocation, known bug, keys and measurements.
 
-use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
@@ -104,7 +103,8 @@ fn every_key_has_effect() {
         let case = Case::load("elasticsearch/es-every-key", &[set]).expect("a case");
         case.run(0).digest
     };
-    let (plain, registry, mut inert) = (digest("run.jitter=0s"), Registry::builtin(), Vec::new());
+    let (plain, registry, mut inert) =
+        (digest("run.jitter=0s"), hadr_integrations::registry(), Vec::new());
     for key in registry.sections().filter(|it| it.name == "elasticsearch").flat_map(|it| it.keys) {
         let (low, high) = key.sweep_text();
         // A list of nodes has no range.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hadr_campaign::pool::Panicked;
 use hadr_core::engine::time::Monotonic;
 use hadr_core::engine::{Ctx, Input, Process, SimDuration, Tag};
-use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_core::model::{RoleSpec, System};
 use hadr_measure::Rto;
 use hadr_oracle::Verdict;
 use hadr_runner::{Record, Session, Watch};
@@ -91,7 +91,7 @@ fn flow_resumes_after_partition() {
 
 /// Runs the lease controller's scenario with overrides and injected bugs.
 fn leased(seed: u64, sets: &[&str], bugs: &[&str]) -> Record {
-    let registry = Arc::new(Registry::builtin().with(my_controller::MINE));
+    let registry = Arc::new(hadr_integrations::registry().with(my_controller::MINE));
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/scenario.toml");
     let sets: Vec<String> = sets.iter().map(ToString::to_string).collect();
     let loaded = load(path, &sets, &Disk, &Vocabulary::of(&registry)).expect("it is right");
@@ -184,7 +184,7 @@ fn fuzzer_saves_reproducer_for_panic() {
     };
     let search = panic_message(&|| drop(fuzz.check()));
     let file = search.strip_prefix("a run panicked: hadr replay ").expect(&search);
-    let registry = Arc::new(Registry::builtin().with(SYSTEM));
+    let registry = Arc::new(hadr_integrations::registry().with(SYSTEM));
     let loaded = load(file, &[], &Disk, &Vocabulary::of(&registry)).expect("it is a scenario");
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
     let seed = scenario.finding.as_ref().expect("it is a finding").seed;

@@ -54,7 +54,7 @@ fn read_lease_conf(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {
 }
 
 fn registry() -> Registry {
-    Registry::builtin().with(MINE)
+    hadr_integrations::registry().with(MINE)
 }
 
 /// Imports `inputs` and a `lease.conf` whose fourth line starts `settings`.

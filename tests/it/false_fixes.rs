@@ -1,6 +1,5 @@
 //! Tests that `replay` and `fuzz` do not pass a design merely because one run missed its flaw.
 
-use hadr_core::model::Registry;
 use hadr_faults::Group;
 use hadr_scenario::Vocabulary;
 
@@ -150,6 +149,6 @@ fn fuzzer_reports_faults_by_election_phase() {
 #[test]
 fn fuzzer_can_permanently_remove_roleless_peer() {
     let case = Case::load("../fuzz/hms", &[]).expect("a design");
-    let fault_space = case.scenario.fault_space(&Vocabulary::of(&Registry::builtin()));
+    let fault_space = case.scenario.fault_space(&Vocabulary::of(&hadr_integrations::registry()));
     assert!(fault_space.expendable.concat().contains(&Group::Selector("busiest-metastore".into())));
 }

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use hadr_core::model::Registry;
 use hadr_runner::record::{Gap, Record};
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Document, FileReader, Vocabulary, load};
@@ -34,7 +33,7 @@ pub(crate) fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> R
          [topology.roles]\n{roles}\n\
          [[workload]]\nservice = \"{service}\"\nclients = 1\nrate = \"10/s\"\n{faults}"
     );
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let loaded = load("faults.toml", &[], &Text(&text), &Vocabulary::of(&registry));
     let loaded = loaded.unwrap_or_else(|diagnostic| panic!("{diagnostic}"));
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
@@ -393,7 +392,7 @@ fn hung_fencing_script_blocks_failover() {
 
 #[test]
 fn sent_message_kinds_are_registered() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let known: Vec<String> = registry.messages().map(|(name, _)| name).collect();
     for case in ["graceful-failover", "secondary-namenode-restore", "nfs-sshfence-partition"] {
         let case = Case::load(case, &[]).expect("a scenario");

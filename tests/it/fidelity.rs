@@ -10,7 +10,6 @@ use hadr_campaign::drill::load_drill;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::validate::{Match, validate};
-use hadr_core::model::Registry;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::Vocabulary;
 
@@ -98,7 +97,7 @@ fn agree(stems: &[&str]) {
 }
 
 fn agree_in(runs: u64, stems: &[&str]) {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/fidelity");
     let paths = scenarios("fidelity");
     let cases: Vec<Case> = stems

@@ -194,7 +194,7 @@ fn every_deployment_has_expectations() {
 
 #[test]
 fn deployments_have_exactly_expected_findings() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let mut failures = String::new();
     for (name, expected) in FOUND {
         let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
@@ -217,7 +217,7 @@ fn deployments_have_exactly_expected_findings() {
 
 /// A folder's findings of a rule.
 fn found(name: &str, rule: &str) -> Vec<Finding> {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
     let all = check_import(&imported, &vocabulary).findings.into_iter();
     all.filter(|finding| finding.rule.id == rule).collect()
@@ -242,7 +242,7 @@ fn fixes_distinguish_client_and_server_configs() {
 
 #[test]
 fn cut_sets_are_distinct_and_respect_weights() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     for (name, _) in FOUND {
         let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
         let goals = check_import(&imported, &vocabulary).goals;
@@ -267,7 +267,7 @@ fn cut_sets_are_distinct_and_respect_weights() {
 
 #[test]
 fn rejects_configs_that_upstream_rejects() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     for (name, expected) in REFUSED {
         let error = import_folder(name, &vocabulary).expect_err("upstream refuses it");
         assert!(error.contains(expected), "{error}");
@@ -276,7 +276,7 @@ fn rejects_configs_that_upstream_rejects() {
 
 #[test]
 fn deployments_run_without_dropping_keys() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     for (name, _) in FOUND {
         let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));

@@ -32,7 +32,7 @@ struct Design {
 
 impl Design {
     fn of(name: &str) -> Design {
-        let registry = Arc::new(Registry::builtin());
+        let registry = Arc::new(hadr_integrations::registry());
         let file = format!("{}/scenarios/fuzz/{name}.toml", env!("CARGO_MANIFEST_DIR"));
         Design { file, vocabulary: Vocabulary::of(&registry), registry }
     }

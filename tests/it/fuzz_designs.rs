@@ -1,6 +1,5 @@
 //! Pins the traced failures of the built-in fuzzing designs.
 
-use hadr_core::model::Registry;
 use hadr_runner::Record;
 
 use crate::cli::Folder;
@@ -31,7 +30,7 @@ fn fuzzed_replication_factors_survive_one_datanode() {
         let load = "workload=[{service='hdfs-write',clients=1,rate='1/s'}]";
         violates(&case("hdfs-data", &[load, &faults]).run(33), "audit/acked-writes-survive")
     };
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let setrep = registry.commands().find(|command| command.name == "hdfs-dfs-setrep");
     let (_, fuzzed) = setrep.expect("the command exists").tried;
     assert!(loses_data("1"));

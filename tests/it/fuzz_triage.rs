@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use hadr::fuzz::{Finding, Fuzz};
 use hadr_core::engine::{Ctx, Input, Monotonic, Process, SimDuration, Tag};
-use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_core::model::{RoleSpec, System};
 use hadr_faults::draw::{InjectionPoint, PlanGenerator, final_supervision};
 use hadr_faults::{Group, InjectionOutcome};
 use hadr_runner::Session;
@@ -89,7 +89,7 @@ const SYSTEM: System = System {
 };
 
 fn custom_case(text: &str) -> Case {
-    let (folder, registry) = (Folder::new(), Arc::new(Registry::builtin().with(SYSTEM)));
+    let (folder, registry) = (Folder::new(), Arc::new(hadr_integrations::registry().with(SYSTEM)));
     let loaded = load(&folder.file("a.toml", text), &[], &Disk, &Vocabulary::of(&registry));
     let Document::Scenario(scenario) = loaded.unwrap().document else { panic!("not a scenario") };
     Case { scenario: Arc::new(*scenario), registry }

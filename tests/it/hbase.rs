@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
@@ -94,7 +93,7 @@ fn read_and_write_timeouts_override_the_general_one() {
 #[test]
 #[ignore = "run by .ci/long keys"]
 fn every_key_has_effect() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let section = registry.sections().find(|section| section.name == "hbase").unwrap();
     let mut inert = section.keys.to_vec();
     let cases = ["many-failures", "queue-claimed", "both-sites-write", "regionserver-clock-skew"];

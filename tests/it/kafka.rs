@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, import_with};
 use hadr_integrations::IMPORTERS;
 use hadr_runner::Record;
@@ -240,7 +239,7 @@ fn every_key_has_effect() {
     };
     let modes = [("kraft", "kraft-majority"), ("zookeeper", "zookeeper")];
     let modes = modes.map(|mode| (mode, digest(mode, "run.jitter=0s")));
-    let (registry, mut inert) = (Registry::builtin(), Vec::new());
+    let (registry, mut inert) = (hadr_integrations::registry(), Vec::new());
     for section in registry.sections().filter(|section| section.name.starts_with("kafka")) {
         for key in section.keys.iter().filter(|it| !crate::kafka_mirror::KEYS.contains(&it.name()))
         {

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use hadr_core::model::Registry;
 use hadr_measure::evidence::{Consumption, MirrorLag};
 use hadr_runner::{Record, Watch};
 
@@ -344,7 +343,7 @@ fn every_key_has_effect() {
         &format!("{} {ONE_IN_SYNC}", only_known_broker_lost([4, 5, 6])),
     ];
     let variants = variants.map(|variant| (variant, digest(variant, "run.horizon=4m")));
-    let (registry, mut inert) = (Registry::builtin(), Vec::new());
+    let (registry, mut inert) = (hadr_integrations::registry(), Vec::new());
     for section in registry.sections() {
         let is_own = |name| {
             section.name == "mirrormaker"

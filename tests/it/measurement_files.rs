@@ -1,7 +1,6 @@
 //! Tests that `validate` reads measurements as spreadsheets and scripts save them.
 
 use hadr_campaign::drill::{Drill, load_drill};
-use hadr_core::model::Registry;
 use hadr_scenario::{FileReader, Vocabulary};
 
 struct Bytes<'a>(&'a [u8]);
@@ -13,7 +12,7 @@ impl FileReader for Bytes<'_> {
 }
 
 fn read(bytes: impl AsRef<[u8]>) -> Result<(Drill, Vec<String>), String> {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     load_drill("d", &Bytes(bytes.as_ref()), &vocabulary).map_err(|error| error.to_string())
 }
 

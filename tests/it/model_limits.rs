@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use expect_test::expect_file;
 use hadr::Simulation;
-use hadr_core::model::Registry;
 use hadr_hdfs::fencing::remote::logs_in_to_target;
 use hadr_measure::model_limit::Understated;
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
@@ -491,7 +490,7 @@ fn a_fault_that_no_model_responds_to_meets_no_rto() {
 /// Lists the built-in disasters and cases that can meet a limit, so that a wider condition shows.
 #[test]
 fn few_builtin_disasters_meet_a_limit() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let documents = |folder: &str| {
         let paths = crate::cases::scenarios(folder).into_iter();
         let loaded = paths.filter_map(|it| load(it.to_str()?, &[], &Disk, &vocabulary).ok());

@@ -5,7 +5,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hadr_core::engine::SimDuration;
-use hadr_core::model::Registry;
 use hadr_measure::Rto;
 use hadr_runner::record::{Record, ServiceRecord};
 use hadr_runner::trace::Step;
@@ -20,7 +19,7 @@ const PHASES: [&str; 6] =
     ["detection", "lock", "fencing", "journal recovery", "promotion", "client retry"];
 
 pub(crate) fn run(case: &str, sets: &[&str], seed: u64) -> Record {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("scenarios/cases/{case}.toml"));
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_string()).collect();

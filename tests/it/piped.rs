@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use hadr::fuzz::{Finding, Fuzz};
 use hadr_core::engine::{Process, SimDuration, SimTime};
 use hadr_core::history::ResourceName;
-use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_core::model::{RoleSpec, System};
 use hadr_oracle::{Gap, Verdict};
 use hadr_runner::piped::{Piped, PipedOptions, ProgramFailed};
 use hadr_runner::{Session, Watch};
@@ -104,7 +104,7 @@ fn failing_program_is_reported_with_its_input() {
 }
 
 fn open(role: &str) -> Session {
-    let registry = Arc::new(Registry::builtin().with(SYSTEM));
+    let registry = Arc::new(hadr_integrations::registry().with(SYSTEM));
     let loaded = load(DESIGN, &[as_server(role)], &Disk, &Vocabulary::of(&registry));
     let Document::Scenario(scenario) = loaded.expect("it is right").document else {
         panic!("it has a topology")

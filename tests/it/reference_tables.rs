@@ -88,5 +88,5 @@ fn listed_invariants_are_those_of_the_models() {
     let items = items("invariants");
     let listed = BTreeSet::from_iter(items.iter().map(|it| it["name"].as_str().unwrap().into()));
     let differences = Vec::from_iter(in_models.symmetric_difference(&listed));
-    assert!(differences.is_empty(), "update src/cli/invariants.tsv: {differences:?}");
+    assert!(differences.is_empty(), "list these in their systems' descriptors: {differences:?}");
 }

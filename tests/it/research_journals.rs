@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::model::Registry;
 use hadr_runner::Record;
 use hadr_runner::write_latency::WriteLatencies;
 
@@ -164,7 +163,7 @@ fn every_key_has_effect() {
         "config.journal.hadr.journal.byzantine-nodes=1",
         "run.horizon=10s",
     ];
-    let (registry, mut inert) = (Registry::builtin(), Vec::new());
+    let (registry, mut inert) = (hadr_integrations::registry(), Vec::new());
     for section in registry.sections().filter(|it| ["journal", "redis"].contains(&it.name)) {
         for key in section.keys {
             let (name, sets) = match (section.name, key.name()) {

@@ -1,7 +1,7 @@
 //! Tests the evidence that requests do not give: unavailable data, what a service waits for, and
 //! harm that is not measured.
 
-use hadr_core::model::Registry;
+use hadr_runner::service_facts::ServiceFacts;
 use serde_json::{Value, json};
 
 use crate::cli::{Folder, outcome};
@@ -209,8 +209,9 @@ fn every_unaudited_service_declares_its_unmeasured_harm() {
     let mut record = hadr_runner::sample::record();
     let mut service = record.services.remove(0);
     (service.measure.loss, service.measure.staleness) = (None, None);
-    for spec in Registry::builtin().services().filter(|spec| !spec.writes) {
-        service.name = spec.name.to_owned();
+    let registry = hadr_integrations::registry();
+    for spec in registry.services().filter(|spec| !spec.writes) {
+        service.facts = ServiceFacts::of(spec.name, registry.facts());
         let has_no_data =
             ["kerberos-login", "kube-pod-http", "protected-write"].contains(&spec.name);
         assert_eq!(record.unmeasured_fields(&service).is_empty(), has_no_data, "{}", spec.name);

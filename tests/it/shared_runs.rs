@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use hadr::{Simulation, SimulationBuilder};
 use hadr_campaign::{Case, Evaluator};
-use hadr_core::model::Registry;
 use hadr_recovery::RecoveryModel;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
@@ -32,7 +31,7 @@ fn lasting(kind: &str, target: &str) -> String {
 
 /// The verified runs through the evaluator, after checking them against runs from the start.
 fn verified(scenarios: &[Scenario]) -> Vec<Vec<Record>> {
-    let (registry, cache) = (Arc::new(Registry::builtin()), RunCache::default());
+    let (registry, cache) = (Arc::new(hadr_integrations::registry()), RunCache::default());
     let model =
         |it: &Scenario| RecoveryModel::new(it, &it.faults, &PriceList::default(), &registry);
     let new_case = |it: &Scenario| Case::new(Some(Arc::new(it.clone())), model(it));

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use hadr_core::model::Registry;
 use hadr_scenario::{FileReader, Request, Vocabulary, load};
 
 use crate::cases::Disk;
@@ -38,7 +37,7 @@ pub(crate) fn identity(folder: &Folder, arguments: &str) -> Vec<String> {
 #[test]
 #[ignore = "run by .ci/long commands"]
 fn every_builtin_scenario_equals_its_resolved_form() {
-    let vocabulary = &Vocabulary::of(&Registry::builtin());
+    let vocabulary = &Vocabulary::of(&hadr_integrations::registry());
     let mut compared = 0;
     for path in toml_files(Path::new(SCENARIOS)) {
         let path = path.to_str().unwrap();

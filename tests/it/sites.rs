@@ -19,7 +19,7 @@ use crate::test_support::Case;
 
 /// Loads a site-loss case with automatic site failover.
 fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
     let path = format!("{folder}/cases/{case}.toml");

@@ -20,7 +20,7 @@ pub(crate) struct Case {
 impl Case {
     /// Loads a file below `scenarios/cases`, with overrides in `--set` syntax.
     pub(crate) fn load(name: &str, sets: &[&str]) -> Result<Case, String> {
-        let registry = Arc::new(Registry::builtin());
+        let registry = Arc::new(hadr_integrations::registry());
         let vocabulary = Vocabulary::of(&registry);
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/cases");
         let file = folder.join(name).with_extension("toml");

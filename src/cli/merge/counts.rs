@@ -22,7 +22,7 @@ pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcom
     let reproduce = args.reproduce();
     let file = args.scenario.clone();
     let count = header["pieces"].as_u64().unwrap_or_default();
-    let batches = args.parts.merged_pieces::<BatchSummary>(count);
+    let batches = args.parts.merged_pieces::<BatchSummary>(count, &registry);
     let mut total = FuzzReport::default();
     for batch in args.ci.report_on_error(batches, &file, reproduce.clone())? {
         total.add(&batch, Vec::new());

@@ -30,7 +30,7 @@ const INCONCLUSIVE: &str = "inconclusive: the scenario files have changed or are
     objectives were not evaluated; restore them for the full report";
 
 pub(super) fn compare(args: &CompareArgs, registry: &Registry) -> Outcome {
-    let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs())?;
+    let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs(), registry)?;
     let comparison = comparison(cell_names(args, &runs[0]), args.seed, runs)?;
     let summary = summarize(&comparison);
     let modes = modes(&comparison);
@@ -68,7 +68,8 @@ pub(super) fn sweep(args: &SweepArgs, registry: &Registry) -> Outcome {
     }
     let axes = args.spec().shown_axes();
     let names = Axis::joint(&axes).values.into_iter().map(|point| (point, "unknown".to_string()));
-    let comparison = comparison(names.collect(), args.seed, args.parts.merged_pieces(args.runs)?)?;
+    let runs = args.parts.merged_pieces(args.runs, registry)?;
+    let comparison = comparison(names.collect(), args.seed, runs)?;
     let csv = labelled_runs(
         &comparison,
         &Labels {

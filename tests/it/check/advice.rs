@@ -1,7 +1,6 @@
 //! The fixes of all rules are safe to follow, and agree with the changes of `hadr assess`.
 
 use hadr_check::{Design, Finding};
-use hadr_core::model::Registry;
 use hadr_integrations::check;
 use hadr_integrations::tuning::tunings;
 use hadr_scenario::Vocabulary;
@@ -11,7 +10,7 @@ use super::reader;
 
 /// The findings that the cases of the rules are meant to show.
 pub(super) fn findings() -> Vec<Finding> {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let of_cases = CASES.iter().chain(UNSIMULATED).flat_map(|(id, case)| {
         let (read, origin) = reader(case, &vocabulary);
         let (scenario, said) = &read(&[]).unwrap_or_else(|error| panic!("{id}: {error}"));

@@ -114,7 +114,7 @@ fn proof_failure(
 
 /// Proves all rules of the given families, on all cores.
 fn prove(families: &[&str]) {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let family = |id: &str| id.split('/').next().unwrap_or_default().to_string();
     let cases: Vec<_> = CASES.iter().filter(|(id, _)| families.contains(&&*family(id))).collect();
@@ -129,7 +129,7 @@ fn prove(families: &[&str]) {
 fn lock_rule_needs_transactions_without_housekeeping() {
     const THREADS: &str = "config.hive.metastore.housekeeping.threads.on=true";
     const LEASE: &str = "config.hive.metastore.housekeeping.leader.election=lock";
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let is_found = |sets: &'static [&'static str]| {
         let (scenario, settings) =
             reader(&Set(METASTORES, sets), &vocabulary).0(&[]).expect("a design");
@@ -158,7 +158,7 @@ fn proves_etcd_and_kubernetes_rules() {
 
 #[test]
 fn joining_server_is_not_counted_as_voter() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let is_even = |sets: &'static [&'static str]| {
         let case = Set("scenarios/cases/zookeeper/server-replaced.toml", sets);
         let (scenario, settings) = reader(&case, &vocabulary).0(&[]).expect("a design");
@@ -194,7 +194,7 @@ fn every_rule_has_a_test_design() {
 
 #[test]
 fn finds_rules_without_a_reproduction() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     for (id, case) in UNSIMULATED {
         assert_eq!(
@@ -207,7 +207,7 @@ fn finds_rules_without_a_reproduction() {
 /// Snapshots the findings for the built-in designs.
 #[test]
 fn builtin_findings_match_snapshot() {
-    let vocabulary = &Vocabulary::of(&Registry::builtin());
+    let vocabulary = &Vocabulary::of(&hadr_integrations::registry());
     let mut page = String::new();
     for folder in ["sites", "database", "hms", "membership", ""] {
         let path = format!("scenarios/architectures/{folder}");
@@ -233,7 +233,7 @@ fn builtin_findings_match_snapshot() {
 
 #[test]
 fn zkfc_needs_global_or_nameservice_quorum() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let (id, vocabulary) = ("failover/zookeeper-unreachable", Vocabulary::of(&registry));
     assert_eq!(proof_failure(id, &Lines(&["!ha.zookeeper.quorum"]), &registry, &vocabulary), None);
     let own = Lines(&["!ha.zookeeper.quorum", "ha.zookeeper.quorum.ns1 = z1:2181,z2:2181,z3:2181"]);
@@ -244,7 +244,7 @@ fn zkfc_needs_global_or_nameservice_quorum() {
 fn single_server_quorum_is_single_point_of_failure() {
     const ONE: &str = "ha.zookeeper.quorum = h1:2181";
     const CASE: Case = Lines(&[ONE, "zoo.server.1 = h1:2888:3888"]);
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = &Vocabulary::of(&registry);
     for id in ["failover/zookeeper-left-out", "places/one-host"] {
         assert_eq!(proof_failure(id, &CASE, &registry, vocabulary), None);
@@ -266,7 +266,7 @@ fn single_server_quorum_is_single_point_of_failure() {
 fn cut_set_names_its_failure_domain() {
     const SWITCHES: &str = r#"topology.domain=[{name="wide",holds=["rack:a","host:jn2"]},
                                                {name="narrow",holds=["rack:c"]}]"#;
-    let vocabulary = &Vocabulary::of(&Registry::builtin());
+    let vocabulary = &Vocabulary::of(&hadr_integrations::registry());
     let (read, origin) = reader(&Set(BASE, &[SWITCHES]), vocabulary);
     let (scenario, settings) = &read(&[]).expect("a design");
     let writing =
@@ -280,7 +280,7 @@ fn cut_set_names_its_failure_domain() {
 fn detects_misspelt_proxy_provider() {
     const TYPO: &str = "dfs.client.failover.proxy.provider.ns1 = \
                         org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvder";
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     assert_eq!(
         proof_failure("clients/no-proxy-provider", &Lines(&[TYPO]), &registry, &vocabulary),
@@ -290,7 +290,7 @@ fn detects_misspelt_proxy_provider() {
 
 #[test]
 fn failing_fence_method_is_not_a_fallback() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let case = Set(BASE, &[r#"config.hdfs.dfs.ha.fencing.methods="sshfence\nshell(false)""#, KEY]);
     assert_eq!(
         proof_failure("fencing/ssh-alone", &case, &registry, &Vocabulary::of(&registry)),
@@ -300,7 +300,7 @@ fn failing_fence_method_is_not_a_fallback() {
 
 #[test]
 fn checks_and_fixes_zkfc_overrides() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let case = Set(BASE, &["override.zkfc.dfs.ha.fencing.methods=sshfence", KEY]);
     assert_eq!(proof_failure("fencing/ssh-alone", &case, &registry, &vocabulary), None);
@@ -312,7 +312,7 @@ fn checks_and_fixes_zkfc_overrides() {
 /// Without a fencing method no request is ever served, so a wiped disk has no further impact.
 #[test]
 fn masked_impact_yields_no_proof() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let (id, masked) = (
         "disks/temporary-directory",
@@ -407,7 +407,7 @@ fn proves_ignored_key_rules() {
 
 #[test]
 fn other_settings_can_fix_or_mask_findings() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let never_active =
         Lines(&["!dfs.ha.fencing.methods", "ha.health-monitor.rpc-timeout.ms = 8000"]);
@@ -430,7 +430,7 @@ fn other_settings_can_fix_or_mask_findings() {
 fn proofs_hold_for_pairs_of_mistakes() {
     /// Each mistake is paired with a sample of the others, because the pairs grow quadratically.
     const PARTNERS: usize = 6;
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let mistakes =
         Vec::from_iter(CASES.iter().filter_map(|(id, case)| {

@@ -5,12 +5,13 @@
 
 use hadr_assess::doubts;
 use hadr_check::{Finding, Severity};
+use hadr_core::model::Registry;
 use hadr_import::Basis;
 
 use super::properties::all_sets;
 use super::*;
 
-static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::builtin);
+static REGISTRY: LazyLock<Registry> = LazyLock::new(hadr_integrations::registry);
 
 /// A whole file, or one of its lines.
 type Deletion = (String, Option<usize>);

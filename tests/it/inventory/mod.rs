@@ -25,7 +25,6 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use hadr_assess::inspection::{IMPORTED, Inspection, Source};
-use hadr_core::model::Registry;
 use hadr_import::{Imported, Inputs, Inventory, import_paths};
 use hadr_integrations::IMPORTERS;
 use hadr_scenario::Vocabulary;
@@ -36,7 +35,8 @@ use crate::scenario::Files;
 const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/inventory");
 pub(crate) const ENSEMBLE: &str = "server.1=m1:2888:3888\nserver.2=m2:2888:3888\n\
     server.3=m3:2888:3888\ndataDir=/data/zk\nclientPort=2181\ninitLimit=10\nsyncLimit=5\n";
-static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+static VOCABULARY: LazyLock<Vocabulary> =
+    LazyLock::new(|| Vocabulary::of(&hadr_integrations::registry()));
 static NO_FILES: Files = Files(BTreeMap::new());
 
 /// The files below a folder, by their relative paths, or one file by its name.

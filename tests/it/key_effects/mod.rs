@@ -764,7 +764,7 @@ fn values(key: &dyn Key) -> Vec<String> {
 
 #[test]
 fn keys_of_etcd_and_its_clients_have_effect() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let mut inert = Vec::new();
     for case in cases::all()
         .filter(|case| ["etcd", "kubernetes", "predictor", "stateless"].contains(&case.name))
@@ -786,7 +786,7 @@ fn keys_of_etcd_and_its_clients_have_effect() {
 #[test]
 #[ignore = "run by .ci/long keys"]
 fn every_key_has_effect_or_is_listed_as_inert() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let pool = Pool::of(None);
     let all = Vec::from_iter(cases::all());
     let baseline = pool.run(all.len(), |index| all[index].history(None, &registry));
@@ -829,7 +829,7 @@ fn every_key_has_effect_or_is_listed_as_inert() {
 
 #[test]
 fn listed_keys_are_registered_and_unique() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let known: Vec<&str> = keys(&registry).iter().map(|(_, key)| key.name()).collect();
     let mut listed: Vec<&str> =
         KEYS_BY_CASE.iter().flat_map(|(_, keys)| keys.iter().copied()).collect();

@@ -59,7 +59,7 @@ fn run_briefly(
 #[test]
 #[ignore = "run by .ci/long keys"]
 fn zero_values_do_not_livelock_or_stall() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let (vocabulary, all) = (Vocabulary::of(&registry), keys(&registry));
     let (mut baselines, mut failures) = (BTreeMap::new(), Vec::new());
     for (section, key) in all.iter().copied() {

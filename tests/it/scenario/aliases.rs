@@ -1,6 +1,5 @@
 //! Old and new names are interchangeable in input, and output uses the new ones.
 
-use hadr_core::model::Registry;
 use hadr_integrations::hadoop;
 use hadr_migrate::aliases::ALIASES;
 use hadr_scenario::assumptions::price_list::{PRICES, PriceList};
@@ -62,7 +61,7 @@ fn spellings(template: &str) -> [String; 2] {
 }
 
 fn vocabulary() -> Vocabulary {
-    Vocabulary::of(&Registry::builtin())
+    Vocabulary::of(&hadr_integrations::registry())
 }
 
 /// Reads `text`, which may include `old.toml` and `new.toml`.
@@ -208,7 +207,7 @@ fn schema_has_only_standard_names() {
 
 #[test]
 fn standard_names_are_registered_and_old_names_hide_nothing() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let keys = vocabulary.sections.iter().flat_map(|section| section.keys);
     let profiles = vocabulary.sections.iter().flat_map(|section| section.profiles);
     for (topic, names) in [

@@ -3,7 +3,6 @@
 
 use expect_test::{Expect, expect};
 use hadr_core::engine::SimDuration;
-use hadr_core::model::Registry;
 use hadr_hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_TAIL_EDITS_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD,
 };
@@ -138,7 +137,7 @@ fn roles(scenario: &Scenario) -> Vec<String> {
 
 #[test]
 fn imports_metastores_and_database() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let import = |files: &[(&str, &str)]| import_with(&vocabulary, files);
     let alone = import(&[("hive-site.xml", HIVE), ("hosts", HOSTS)]).unwrap();
     let mut found = roles(&load_imported_with(&vocabulary, &alone));

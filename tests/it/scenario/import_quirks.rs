@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use hadr_check::{Design, Origin};
 use hadr_core::history::Role;
-use hadr_core::model::Registry;
 use hadr_faults::Group;
 use hadr_import::Imported;
 use hadr_integrations::check;
@@ -189,7 +188,7 @@ fn last_of_deprecated_and_current_key_wins() {
 /// The ids of the rules triggered by non-HDFS configuration files.
 fn rules(files: &[(&str, &str)]) -> Vec<&'static str> {
     let (imported, scenario) = import_stack::import_files(files).expect("they are sound");
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let (raw, origin) = (&imported.said, Origin::Upstream);
     let checked = check(&Design { scenario: &scenario, said: raw, words: &vocabulary, origin });
     checked.findings.iter().map(|finding| finding.rule.id).collect()
@@ -250,7 +249,7 @@ fn disjoint_quorums_are_separate_ensembles() {
 
 #[test]
 fn standalone_server_ignores_other_ensemble() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let lists = [("ha.zookeeper.quorum.b", "y1,y2,y3"), ("ha.zookeeper.quorum", "z1")];
     let imported = with_lists(&lists, &[("zoo.cfg", "dataDir=/data")]);
     let (scenario, raw) = (&load_imported(&imported), &imported.said);
@@ -264,7 +263,7 @@ fn standalone_server_ignores_other_ensemble() {
 
 #[test]
 fn single_zookeeper_affects_only_its_nameservice() {
-    let registry = Arc::new(Registry::builtin());
+    let registry = Arc::new(hadr_integrations::registry());
     let vocabulary = Vocabulary::of(&registry);
     let (of_a, of_b) = ("ha.zookeeper.quorum.a", "ha.zookeeper.quorum.b");
     let lists = [(of_a, "z1:2181,z2:2181,z3:2181"), (of_b, "y1:2181")];

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch};
 
 use super::import_stack::{import_files, placed};
@@ -26,7 +25,7 @@ fn hive(metastores: &str, databases: &str) -> String {
 fn imported(files: &[(&str, &str)]) -> (String, String) {
     let (imported, scenario) = import_files(files).expect("it is imported");
     let placed = placed(&scenario).join(", ");
-    Session::open(Arc::new(scenario), Arc::new(Registry::builtin()), 0, Watch::default())
+    Session::open(Arc::new(scenario), Arc::new(hadr_integrations::registry()), 0, Watch::default())
         .expect("it runs as it is");
     (placed, imported.toml)
 }

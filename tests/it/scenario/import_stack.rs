@@ -3,7 +3,6 @@
 //! Parsing follows MariaDB, HAProxy and gflags.
 
 use hadr_check::{Design, Origin};
-use hadr_core::model::Registry;
 use hadr_impala::keys::MAX_MISSED_HEARTBEATS;
 use hadr_import::Imported;
 use hadr_integrations::check;
@@ -37,7 +36,7 @@ postgresql:
 const FLAGS: &str = include_str!("../../../scenarios/architectures/example/impala.flags");
 
 pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario), String> {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let one = |name: &str| files.iter().any(|file| file.0 == name).then(|| name.to_string());
     let list = |name: &str| Vec::from_iter(one(name));
     let paths = Paths {
@@ -403,7 +402,7 @@ proptest! {
 
 #[test]
 fn warns_about_even_replication_group() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let warned = ["a:1,b:1,c:1", "a:1,b:1,c:1,d:1"].map(|seeds| {
         let my_cnf = format!("[mysqld]\ngroup_replication_group_seeds = {seeds}\n");
         let (imported, scenario) =
@@ -478,7 +477,7 @@ fn accepts_unusual_valid_settings() {
 
 #[test]
 fn findings_match_configured_products() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let finds = |files: &[(&str, &str)], rule: &str| {
         let (Imported { said: settings, .. }, scenario) = &import_files(files).unwrap();
         let design =

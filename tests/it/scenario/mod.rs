@@ -56,6 +56,7 @@ pub(crate) fn test_vocabulary() -> Vocabulary {
             Section { name, family, keys, profiles, patched: &[] }
         };
     Vocabulary {
+        facts: hadr_integrations::registry().facts().clone(),
         key_index: Default::default(),
         phases: Vec::new(),
         parts: Vec::new(),

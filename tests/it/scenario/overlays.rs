@@ -2,7 +2,6 @@
 //!
 //! See docs/reference/scenarios.md.
 
-use hadr_core::model::Registry;
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use super::Files;
@@ -19,7 +18,7 @@ fn overlaid(set: &str, mine: &str) -> Result<(Scenario, Vec<String>), String> {
          config.hdfs.{FENCING} = 'shell(true)'"
     );
     let files = Files::of(&[("design.toml", &design), ("mine.toml", mine)]);
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let loaded = load("design.toml", &[set.into()], &files, &vocabulary)
         .map_err(|error| error.to_string())?;
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
@@ -61,7 +60,7 @@ fn city_latency_survives_overrides_and_typos_are_caught() {
 
 #[test]
 fn field_configs_apply_over_design() {
-    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&hadr_integrations::registry());
     let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/field")).unwrap();
     let names = folders.map(|folder| folder.unwrap().file_name().into_string().unwrap());
     let numbered = names.filter(|name| name.starts_with(|c: char| c.is_ascii_digit()));

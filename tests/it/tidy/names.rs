@@ -6,7 +6,6 @@ use std::sync::LazyLock;
 
 use hadr_core::engine::Gate;
 use hadr_core::history::EventName;
-use hadr_core::model::Registry;
 
 use super::{Source, assert_no_problems, files};
 
@@ -67,7 +66,7 @@ fn unique<'a, K: Ord>(
 
 #[test]
 fn registered_names_and_hashes_are_unique() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let mut problems = Vec::new();
     unique(
         "mark",
@@ -96,7 +95,7 @@ fn registered_names_and_hashes_are_unique() {
 
 #[test]
 fn all_tracepoints_and_events_are_registered() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let mut problems = Vec::new();
     let tracepoints: BTreeSet<&str> = registry.tracepoints().map(|spec| spec.name).collect();
     for (name, path) in literals("Tracepoint::named(") {
@@ -122,7 +121,7 @@ fn listed(what: &str) -> String {
 
 #[test]
 fn list_describes_all_registered_names() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let keys = registry.sections().flat_map(|section| section.keys);
     let messages: Vec<(String, &str)> = registry.messages().collect();
     let mut problems = Vec::new();

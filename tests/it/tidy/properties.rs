@@ -3,7 +3,6 @@
 //! A property needs a test with a violation and a similar valid history. A bug also needs a history
 //! based on its upstream report.
 
-use hadr_core::model::Registry;
 use hadr_oracle::PROPERTIES;
 
 use super::{assert_no_problems, file, files};
@@ -34,7 +33,7 @@ fn every_property_is_tested() {
 fn every_bug_has_a_report_history() {
     let reports = files(&["crates/engine/oracle/src/bug_report_tests"], "rs");
     let mut problems = Vec::new();
-    for bug in Registry::builtin().bugs() {
+    for bug in hadr_integrations::registry().bugs() {
         let quoted = format!("\"{}\"", bug.name);
         let is_covered = reports.iter().any(|source| source.text.contains(&quoted));
         if !is_covered {
@@ -50,7 +49,7 @@ fn every_bug_is_tested_and_documented() {
     let tests = files(&["tests", "src", "crates"], "rs");
     let reference = file("docs/validation/bug-detection.tsv");
     let mut problems = Vec::new();
-    for bug in Registry::builtin().bugs() {
+    for bug in hadr_integrations::registry().bugs() {
         if !reference.contains(&format!("\n{}\t", bug.name)) {
             problems.push(format!("bug-detection.tsv has no row for {}", bug.name));
         }

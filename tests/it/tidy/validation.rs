@@ -1,7 +1,5 @@
 //! The published validation results must come from the current models.
 
-use hadr_core::model::Registry;
-
 use super::{assert_no_problems, file};
 
 /// The models that the validated scenarios run.
@@ -9,7 +7,7 @@ const VALIDATED: [&str; 6] = ["hdfs", "zookeeper", "hms", "rdbms", "proxy", "wor
 
 #[test]
 fn validation_names_the_current_model_versions() {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let page = file("docs/validation/README.md");
     let mut problems = Vec::new();
     for name in VALIDATED {

@@ -78,7 +78,6 @@ fn takes_effect(edit: &Edit, old: &Inspection, new: &Inspection) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use hadr_core::model::Registry;
     use hadr_import::{FolderReader, Inputs, import_paths};
     use hadr_integrations::IMPORTERS;
     use hadr_integrations::config_files::{FILES, SCENARIO};
@@ -118,7 +117,7 @@ mod tests {
     /// A candidate that cannot be pasted is dropped, so no other test would notice it.
     #[test]
     fn every_kind_of_file_takes_its_fragment() {
-        let registry = Registry::builtin();
+        let registry = hadr_integrations::registry();
         let vocabulary = Vocabulary::of(&registry);
         let import = import_paths(IMPORTERS, &paths(), &Inputs::default(), &Disk, &vocabulary);
         let source = Source {

@@ -259,7 +259,11 @@ impl<'a> Evaluator<'a> {
                     Timelines::Discard | Timelines::KeepNew => runs.stored(cell, seed),
                     Timelines::Require => runs.stored_with_timeline(cell, seed),
                 };
-                saved.and_then(|saved| saved.get(cell, seed)).or_else(cached).unwrap_or_else(|| {
+                let resumed = saved.and_then(|saved| saved.get(cell, seed)).map(|mut record| {
+                    record.restore_facts(self.registry.facts());
+                    record
+                });
+                resumed.or_else(cached).unwrap_or_else(|| {
                     let record = runs.simulate(cell, seed);
                     saved.inspect(|saved| saved.put(cell, seed, &record));
                     record

@@ -105,6 +105,8 @@ pub struct ServiceSummary {
     pub lost_span: Spread<Rpo>,
     /// Some run lost all its writes, so the RPO is a lower bound.
     pub rpo_at_least: bool,
+    /// Whether the service writes data that no run audits.
+    pub writes_without_audit: bool,
     /// Runs whose audit was not complete.
     pub rpo_censored: u64,
     /// Runs that lost acknowledged writes or older data, among those with a known result.
@@ -419,6 +421,7 @@ fn service(by_level: ByLevel<&[Record]>, name: &str) -> ServiceSummary {
         rpo: Spread::of(losses().map(Rpo::of)),
         lost_span: Spread::of(losses().map(Rpo::with_later)),
         rpo_at_least: losses().any(|loss| loss.rpo_at_least),
+        writes_without_audit: all.iter().any(|service| service.facts.writes_without_audit()),
         rpo_censored: losses().filter(|loss| loss.rpo.is_none()).count() as u64,
         lost: interval::rare(lossy().count() as u64, known.len() as u64),
         lost_most,

@@ -1,14 +1,23 @@
 //! Describes what hadr's commands know about a built-in system, beyond its model.
 
 use hadr_check::{Design, Family, Finding, Goal, SoleServer};
-use hadr_core::model::existing_data::DataAudit;
-use hadr_core::model::{Placed, Population, Registry, System};
+use hadr_core::model::decorator::Decorator;
+use hadr_core::model::existing_data::DataAuditor;
+use hadr_core::model::{Placed, Registry, System};
+use hadr_core::protocol::Invariant;
 use hadr_import::Importer;
 use hadr_recovery::facts::Facts;
 use hadr_runner::pending::Rule;
+use hadr_runner::service_facts::{AuditedLog, Peers, ServiceFacts, WriteAudit};
 use hadr_scenario::Scenario;
+use hadr_scenario::backup::{BackupSystem, StandbyRole};
+use hadr_scenario::leader::Leader;
+use hadr_scenario::neutral_targets::MetadataStore;
+use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
+use hadr_scenario::reader::metastore_store::RowStore;
+use hadr_scenario::warm_up::{Activation, CopyInterval};
 use hadr_status::View;
-use hadr_status::delivery::CopySpec;
+use hadr_status::delivery::CopyFinder;
 use hadr_text::Phrase;
 
 use crate::NoteKind;
@@ -45,8 +54,14 @@ pub struct Integration {
     pub(crate) system: System,
     /// The faults to which the model responds.
     pub(crate) coverage: Declaration,
+    /// Whether it exists in no release. Its designs are then labelled, and never recommended.
+    pub(crate) is_hypothetical: bool,
+    /// The tables in the model's `invariants.rs`. The rank orders `hadr list invariants`.
+    pub(crate) invariants: Ranked<&'static [Invariant]>,
+    /// Wrap the processes of any system. The lowest rank is innermost.
+    pub(crate) decorators: Ranked<Decorator>,
     /// Finds the stored data that a run destroyed.
-    pub(crate) audit: Option<fn(&mut DataAudit<'_>)>,
+    pub(crate) audit: Option<DataAuditor>,
     pub(crate) importers: &'static [Importer],
     /// Read the settings that refer to Hadoop's, or that come from a cluster manager's export. The
     /// rank orders the systems' hosts.
@@ -59,10 +74,27 @@ pub struct Integration {
     pub(crate) services: &'static [Service],
     pub(crate) shards: &'static [Shards],
     /// Find the asynchronous copies whose lag a run measures.
-    pub(crate) copy_specs: Ranked<fn(&Population) -> Vec<CopySpec>>,
+    pub(crate) copy_specs: Ranked<CopyFinder>,
     /// Where it keeps and copies its data, for the recovery arithmetic and the cost.
     pub(crate) facts: Facts,
     pub(crate) known_bugs: &'static [KnownBugs],
+
+    // How a scenario is read.
+    /// The selectors that the fault target `leader` stands for.
+    pub(crate) leaders: &'static [Leader],
+    /// The selectors that `store-leader` and the other neutral targets stand for.
+    pub(crate) metadata_stores: Ranked<MetadataStore>,
+    /// Its name in a `[[backup]]`.
+    pub(crate) backups: Ranked<BackupSystem>,
+    pub(crate) standby_roles: Ranked<StandbyRole>,
+    /// Set if the Metastore can keep its rows in this system.
+    pub(crate) row_store: Option<RowStore>,
+    pub(crate) size_limits: &'static [SizeLimit],
+    pub(crate) setting_limits: &'static [SettingLimit],
+    /// The periodic copies that the warm-up must cover.
+    pub(crate) copy_intervals: &'static [CopyInterval],
+    /// What lengthens the warm-up of a design that an operator must activate.
+    pub(crate) activation: &'static [Activation],
 
     // What qualifies a result.
     pub(crate) simplifications: &'static [Simplification],
@@ -127,6 +159,9 @@ impl Integration {
         Integration {
             system,
             coverage,
+            is_hypothetical: false,
+            invariants: &[],
+            decorators: &[],
             audit: None,
             importers: &[],
             beside_hadoop: &[],
@@ -137,6 +172,15 @@ impl Integration {
             copy_specs: &[],
             facts: Facts::NONE,
             known_bugs: &[],
+            leaders: &[],
+            metadata_stores: &[],
+            backups: &[],
+            standby_roles: &[],
+            row_store: None,
+            size_limits: &[],
+            setting_limits: &[],
+            copy_intervals: &[],
+            activation: &[],
             simplifications: &[],
             script_assumptions: &[],
             notes: &[],
@@ -218,6 +262,9 @@ pub struct Service {
     pub probe: Option<Probe>,
     /// Another service that is probed with it, because an import gives that one no workload.
     pub companion: Option<&'static str>,
+    /// Whether it returns stored data, which may be out of date.
+    reads_data: bool,
+    audit: WriteAudit,
 }
 
 /// The workload with which `assess` tests a service of an imported cluster.
@@ -236,7 +283,33 @@ impl Service {
             stores: |_, _| Vec::new(),
             probe: None,
             companion: None,
+            reads_data: false,
+            audit: WriteAudit::ByClients,
         }
+    }
+
+    pub(crate) const fn facts(&self) -> ServiceFacts {
+        ServiceFacts { service: self.name, reads_data: self.reads_data, audit: self.audit }
+    }
+
+    pub(crate) const fn reading(self) -> Service {
+        Service { reads_data: true, ..self }
+    }
+
+    pub(crate) const fn audited(self, audit: WriteAudit) -> Service {
+        Service { audit, ..self }
+    }
+
+    /// Its requests mix reads and writes, which are audited from the log of the system `store`.
+    pub(crate) const fn sharing_log(self, store: &'static str, peers: Peers) -> Service {
+        let log = AuditedLog { store, only_writes: false };
+        self.audited(WriteAudit::FromLog { log, peers })
+    }
+
+    /// Each of its requests is a write, which is audited from the log of the system `store`.
+    pub(crate) const fn writing_to_log(self, store: &'static str, peers: Peers) -> Service {
+        let log = AuditedLog { store, only_writes: true };
+        self.audited(WriteAudit::FromLog { log, peers })
     }
 
     pub(crate) const fn during_failover(self, needs: Needs) -> Service {

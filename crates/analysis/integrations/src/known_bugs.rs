@@ -41,7 +41,6 @@ pub fn fixes(bugs: &[String]) -> Vec<String> {
 mod tests {
     use std::sync::Arc;
 
-    use hadr_core::model::Registry;
     use hadr_faults::draw::{PlanGenerator, final_supervision};
     use hadr_runner::Session;
     use hadr_scenario::Vocabulary;
@@ -52,7 +51,7 @@ mod tests {
     /// Otherwise a part of a patch would have no name.
     #[test]
     fn all_fixes_together_are_the_patched_profile() {
-        let registry = Arc::new(Registry::builtin());
+        let registry = Arc::new(crate::registry());
         let vocabulary = Vocabulary::of(&registry);
         let read = |sets: &[String]| {
             let file = "builtin/fuzz/hdfs-ha-busy.toml";

@@ -40,6 +40,7 @@ mod proxy;
 mod quorum_size;
 mod raft_zookeeper;
 mod rdbms;
+mod registry;
 pub mod rollout;
 mod server_state;
 mod service_labels;
@@ -56,8 +57,6 @@ mod zookeeper;
 
 use hadr_core::model::System;
 use hadr_import::Importer;
-use hadr_recovery::facts::{BuiltinFacts, Facts};
-use hadr_runner::pending::{Rule, Rules};
 
 use crate::integration::{Integration, RoleInfo, Service};
 
@@ -65,6 +64,7 @@ pub use self::checks::{check, check_families, check_with, observed, sole_servers
 pub use self::kubernetes::import::LIVENESS_TIMEOUT;
 pub use self::note_kind::NoteKind;
 pub use self::quorum_size::oversized_quorums;
+pub use self::registry::registry;
 pub use self::service_labels::{SERVICE_LABELS, service_label};
 
 /// In registration order. A new system goes at the end.
@@ -124,51 +124,10 @@ macro_rules! joined {
 
 /// Every built-in system, in registration order.
 pub const ALL: &[System] =
-    &joined!(|one| std::slice::from_ref(&one.system), INTEGRATIONS[0].system);
+    &joined!(|integration| std::slice::from_ref(&integration.system), INTEGRATIONS[0].system);
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &joined!(|one| one.importers, hadoop::IMPORTER);
-
-const CONSEQUENCES: &[Rule] = &joined!(|one| one.consequences, (|_| None) as Rule);
-
-/// Their designs are labelled in every result, and never recommended.
-const HYPOTHETICAL: &[System] = &[
-    cache_journal::INTEGRATION.system,
-    pbft::INTEGRATION.system,
-    predictor::INTEGRATION.system,
-    stateless::INTEGRATION.system,
-    raft_zookeeper::INTEGRATION.system,
-];
-
-inventory::submit!(Rules(CONSEQUENCES));
-inventory::submit!(hadr_runner::HypotheticalSystems(HYPOTHETICAL));
-inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
-inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[
-    hadr_research::pbft::add_byzantine_layer,
-    hadr_kerberos::add_security,
-    hadr_sites::add_address_cache,
-    hadr_sites::add_lease_holder,
-    hadr_sites::add_firewall,
-]));
-
-inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[|found| {
-    INTEGRATIONS.iter().filter_map(|one| one.audit).for_each(|audit| audit(found));
-}]));
-
-inventory::submit!(BuiltinFacts {
-    systems: &joined!(|one| std::slice::from_ref(&one.facts), Facts::NONE),
-    is_sharded: |role| {
-        // A system without an audit, such as HBase, keeps its shards in another system.
-        let storing = INTEGRATIONS.iter().filter(|one| one.audit.is_some());
-        storing.flat_map(|one| one.shards).any(|shards| shards.role == role)
-    },
-    limits: simplifications::limits,
-});
-
-inventory::submit!(&crate::server_state::Builtin as &dyn hadr_status::Inspector);
-inventory::submit!(hadr_status::delivery::CopyFinders(&[|population| {
-    ranked(|system| system.copy_specs).flat_map(|find| find(population)).collect()
-}]));
+pub const IMPORTERS: &[Importer] = &joined!(|integration| integration.importers, hadoop::IMPORTER);
 
 /// The rows of one table of all systems, in registration order.
 pub fn rows<T: 'static>(

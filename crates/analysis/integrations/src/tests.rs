@@ -1,13 +1,16 @@
-//! Every role and service has its rows, here and in the tables of lower crates.
+//! Every role and service has its rows, and every row names something that exists.
 
 use std::collections::BTreeSet;
 
 use hadr_core::model::{ServiceSpec, System};
+use hadr_core::protocol::Invariant;
 use hadr_recovery::facts::Services;
+use hadr_runner::service_facts::{ServiceFacts, WriteAudit};
+use hadr_scenario::warm_up::Activation;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
 
 use crate::integration::Integration;
-use crate::{ALL, HYPOTHETICAL, INTEGRATIONS, rows};
+use crate::{ALL, INTEGRATIONS, ranked, rows};
 
 /// Reads `builtin/PATH` from the repository, because the root package embeds these files.
 struct Builtin;
@@ -54,11 +57,13 @@ fn every_server_role_is_assessed_or_exempt() {
 
 #[test]
 fn every_service_is_described_and_its_system_assessed() {
+    let registry = crate::registry();
     for Integration { system, services, failures, dependencies, .. } in INTEGRATIONS {
         let described = BTreeSet::from_iter(services.iter().map(|service| service.name));
         assert_eq!(described, services_of(system).map(|service| service.name).collect());
         for name in described {
-            let facts = Services::of(name).unwrap_or_else(|| panic!("no facts cover {name}"));
+            let facts = Services::of(name, registry.facts())
+                .unwrap_or_else(|| panic!("no facts cover {name}"));
             let is_tested_through_others = ["zookeeper", "kerberos", "etcd"].contains(&system.name);
             assert_eq!(facts.label.is_none(), is_tested_through_others, "the label of {name}");
         }
@@ -82,25 +87,25 @@ fn tunings_name_registered_keys() {
 #[test]
 fn every_service_is_audited_or_has_its_unmeasured_harms_listed() {
     const WITHOUT_DATA: [&str; 3] = ["kerberos-login", "kube-pod-http", "protected-write"];
+    let registry = crate::registry();
     let mut record = hadr_runner::sample::record().services.remove(0);
     record.measure.loss = None;
     record.measure.staleness = None;
 
     let missing = Vec::from_iter(ALL.iter().flat_map(services_of).filter_map(|service| {
-        record.name = service.name.to_string();
+        record.facts = ServiceFacts::of(service.name, registry.facts());
         let is_listed = record.has_unaudited_writes() || record.has_unmeasured_staleness();
         (!service.writes && !is_listed).then_some(service.name)
     }));
-    assert_eq!(missing, WITHOUT_DATA, "see crates/engine/runner/src/harms.rs");
+    assert_eq!(missing, WITHOUT_DATA, "say in its descriptor what the service reads or writes");
 }
 
 /// `hadr list` shows the description, and results use the list of systems.
 #[test]
 fn descriptions_agree_with_the_hypothetical_systems() {
-    for system in ALL {
-        let is_listed = HYPOTHETICAL.iter().any(|listed| listed.name == system.name);
+    for Integration { system, is_hypothetical, .. } in INTEGRATIONS {
         for role in system.roles.iter().copied().flatten() {
-            assert_eq!(role.meaning.contains("hypothetical"), is_listed, "{}", role.name);
+            assert_eq!(role.meaning.contains("hypothetical"), *is_hypothetical, "{}", role.name);
         }
     }
 }
@@ -119,5 +124,67 @@ fn descriptors_name_existing_rules() {
         .chain(rows(|system| system.storage).filter_map(|storage| storage.own_rule));
     for id in named {
         assert!(ids.contains(id), "{id}");
+    }
+}
+
+/// `tests/it/reference_tables.rs` checks that the descriptors omit no invariant of a model.
+#[test]
+fn every_invariant_is_declared_once() {
+    let mut names = BTreeSet::new();
+    for Invariant { name, .. } in hadr_runner::invariants(&crate::registry()) {
+        assert!(name.starts_with("model/") && names.insert(name), "{name}");
+    }
+}
+
+#[test]
+fn audits_name_a_system_and_audited_services() {
+    let registry = crate::registry();
+    for ServiceFacts { service, audit, .. } in registry.facts().rows() {
+        if let WriteAudit::FromLog { log, .. } = audit {
+            assert!(ALL.iter().any(|system| system.name == log.store), "{service}");
+        }
+        if let WriteAudit::FromLog { peers, .. } | WriteAudit::Never { peers } = audit {
+            let writes =
+                |peer: &&str| registry.services().any(|spec| spec.name == *peer && spec.writes);
+            assert!(peers.iter().all(writes), "{service}");
+        }
+    }
+}
+
+/// A row with a misspelt name would silently never apply.
+#[test]
+fn scenario_facts_name_registered_things() {
+    let registry = crate::registry();
+    let vocabulary = Vocabulary::of(&registry);
+
+    let mut selectors = Vec::from_iter(rows(|system| system.leaders).map(|leader| leader.selector));
+    selectors.extend(
+        ranked(|system| system.metadata_stores).flat_map(|store| [store.leader, store.majority]),
+    );
+    for selector in selectors {
+        assert!(vocabulary.selector(selector).is_some(), "{selector}");
+    }
+
+    let mut roles = Vec::from_iter(rows(|system| system.copy_intervals).map(|copy| copy.role));
+    roles.extend(ranked(|system| system.backups).flat_map(|backup| backup.roles));
+    roles.extend(ranked(|system| system.standby_roles).map(|role| role.0));
+    for fact in rows(|system| system.activation) {
+        match *fact {
+            Activation::WaitingRole(role) => roles.push(role),
+            Activation::Command(name) => {
+                assert!(registry.commands().any(|command| command.name == name), "{name}");
+            }
+        }
+    }
+    for role in roles {
+        assert!(registry.role(role).is_some(), "{role}");
+    }
+
+    for limit in rows(|system| system.size_limits) {
+        assert!(registry.sizes().any(|size| size.name == limit.size), "{}", limit.size);
+    }
+    for copy in rows(|system| system.copy_intervals) {
+        let mut keys = registry.sections().flat_map(|section| section.keys);
+        assert!(keys.any(|key| key.name() == copy.key), "{}", copy.key);
     }
 }

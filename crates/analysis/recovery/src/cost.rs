@@ -82,7 +82,8 @@ fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
         clusters.entry(process.group.as_deref()).or_default().insert(site(design, process.host));
     }
     // A design that simulates only metadata servers, such as NameNodes, still stores its data.
-    let implied = sites_with(design, &Vec::from_iter(rows(|facts| facts.metadata_roles)));
+    let implied =
+        sites_with(design, &Vec::from_iter(rows(&design.facts, |facts| facts.metadata_roles)));
     if clusters.is_empty() && !implied.is_empty() {
         clusters.insert(None, implied);
     }
@@ -114,8 +115,8 @@ fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacit
     for member in members {
         let config = design.settings.config_of(member);
         let at = site(design, member.host);
-        let nodes =
-            rows(|facts| facts.scale_keys).find_map(|key| config.written(key)?.parse().ok());
+        let nodes = rows(&design.facts, |facts| facts.scale_keys)
+            .find_map(|key| config.written(key)?.parse().ok());
         *by_site.entry(at).or_insert(0.0) += nodes.unwrap_or(1.0);
         *by_region.entry(&design.topology.sites[at].region).or_insert(0.0) += nodes.unwrap_or(1.0);
     }
@@ -155,7 +156,8 @@ pub fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
     bulk = &bulk
         | &others.into_iter().filter(|at| !is_witness(design, *at, &tablets, &bulk)).collect();
 
-    let small = by_rank(rows(|facts| facts.small_stores)).map(|roles| sites_with(design, roles));
+    let small = by_rank(rows(&design.facts, |facts| facts.small_stores))
+        .map(|roles| sites_with(design, roles));
     let mut candidates = std::iter::once(bulk).chain(small);
     candidates.find(|sites| !sites.is_empty()).unwrap_or_else(|| BTreeSet::from([0]))
 }
@@ -296,7 +298,9 @@ pub fn itemized_cost(
         staffed += usize::from(!sites.iter().all(is_cold));
     }
     // Mirrored clusters, such as Kafka's, need staff too, unless they share a group with storage.
-    let ends = rows(|facts| facts.staffed_mirrors).flat_map(|it| it.flows(design)).flatten();
+    let ends = rows(&design.facts, |facts| facts.staffed_mirrors)
+        .flat_map(|mirroring| mirroring.flows(design))
+        .flatten();
     let running = ends.filter(|server| !is_cold(&site(design, server.host)));
     let mut mirrored = BTreeSet::from_iter(running.map(|server| server.group.as_deref()));
     mirrored.retain(|group| !clusters(design, prices).contains_key(group));

@@ -1,8 +1,9 @@
 //! What the recovery arithmetic, the cost and the site diagram know about each built-in system.
 //!
-//! The descriptors in `hadr-integrations` supply these facts at link time. Where several systems appear
-//! in one list, a rank gives their order.
+//! The descriptors in `hadr-integrations` put these facts in the registry, and each scenario
+//! carries them. Where several systems appear in one list, a rank gives their order.
 
+use hadr_core::model::FactTables;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 
@@ -12,15 +13,11 @@ use crate::layout::streams::Mirroring;
 use crate::model_limits::PossibleLimit;
 use crate::stores::{Finder, Group, Store};
 
-pub struct BuiltinFacts {
-    pub systems: &'static [Facts],
-    /// Whether each process of the role stores only some of the data.
-    pub is_sharded: fn(&str) -> bool,
-    /// The limits of the models that could decide a verdict on the scenario.
-    pub limits: fn(&Scenario) -> Vec<PossibleLimit>,
-}
+/// A role of which each process stores only some of the data.
+pub struct ShardedRole(pub &'static str);
 
-inventory::collect!(BuiltinFacts);
+/// Finds the limits of the models that could decide a verdict on a scenario.
+pub type FindLimits = fn(&Scenario) -> Vec<PossibleLimit>;
 
 /// The facts of one system.
 #[derive(Clone, Copy)]
@@ -107,30 +104,33 @@ impl Services {
     }
 
     /// `None` for the service of a custom system.
-    pub fn of(service: &str) -> Option<Services> {
+    pub fn of(service: &str, tables: &FactTables) -> Option<Services> {
         let (prefix, _) = service.split_once('-')?;
-        rows(|facts| facts.services).find(|services| services.prefix == prefix)
+        rows(tables, |facts| facts.services).find(|services| services.prefix == prefix)
     }
 
     /// Whether `service` is one of these services, or may wait for their system.
-    pub fn are_used_by(&self, service: &str) -> bool {
-        Services::of(service)
+    pub fn are_used_by(&self, service: &str, tables: &FactTables) -> bool {
+        Services::of(service, tables)
             .is_some_and(|own| own.prefix == self.prefix || own.uses.contains(&self.prefix))
     }
 }
 
-fn systems() -> impl Iterator<Item = &'static Facts> {
-    inventory::iter::<BuiltinFacts>().flat_map(|builtin| builtin.systems)
+/// The rows of one field of all systems, in registration order.
+pub fn rows<T: Copy + 'static>(
+    tables: &FactTables,
+    field: fn(&Facts) -> &'static [T],
+) -> impl Iterator<Item = T> {
+    tables.rows::<Facts>().iter().flat_map(field).copied()
 }
 
-/// The rows of one table of all systems.
-pub fn rows<T: Copy + 'static>(table: fn(&Facts) -> &'static [T]) -> impl Iterator<Item = T> {
-    systems().flat_map(table).copied()
-}
-
-/// Whether some system lists `name` in `table`.
-pub fn lists(table: fn(&Facts) -> &'static [&'static str], name: &str) -> bool {
-    rows(table).any(|listed| listed == name)
+/// Whether some system lists `name` in `field`.
+pub fn lists(
+    tables: &FactTables,
+    field: fn(&Facts) -> &'static [&'static str],
+    name: &str,
+) -> bool {
+    rows(tables, field).any(|listed| listed == name)
 }
 
 pub fn by_rank<T>(rows: impl Iterator<Item = (u16, T)>) -> impl Iterator<Item = T> {
@@ -139,14 +139,14 @@ pub fn by_rank<T>(rows: impl Iterator<Item = (u16, T)>) -> impl Iterator<Item = 
     rows.into_iter().map(|(_, row)| row)
 }
 
-pub(crate) fn is_sharded(role: &str) -> bool {
-    inventory::iter::<BuiltinFacts>().any(|builtin| (builtin.is_sharded)(role))
+pub(crate) fn is_sharded(tables: &FactTables, role: &str) -> bool {
+    tables.rows::<ShardedRole>().iter().any(|sharded| sharded.0 == role)
 }
 
 pub(crate) fn limits(scenario: &Scenario) -> Vec<PossibleLimit> {
-    inventory::iter::<BuiltinFacts>().flat_map(|builtin| (builtin.limits)(scenario)).collect()
+    scenario.facts.rows::<FindLimits>().iter().flat_map(|find| find(scenario)).collect()
 }
 
 pub(crate) fn is_dataless(design: &Scenario, process: &ProcessSpec) -> bool {
-    systems().any(|facts| (facts.is_dataless)(design, process))
+    design.facts.rows::<Facts>().iter().any(|facts| (facts.is_dataless)(design, process))
 }

@@ -99,10 +99,6 @@ fn runs_command(fault: &Fault, commands: &[&str]) -> bool {
     matches!(&fault.kind, Kind::Admin { command, .. } if commands.contains(&command.as_str()))
 }
 
-fn erases_data(fault: &Fault) -> bool {
-    runs_command(fault, &Vec::from_iter(rows(|facts| facts.destructive_commands)))
-}
-
 pub(super) fn deletes_files(fault: &Fault) -> bool {
     runs_command(fault, &["hdfs-delete-written", "hdfs-dfs-rm-written"])
 }
@@ -252,7 +248,8 @@ impl DisasterEffects {
         };
         let has = |matches| !select(matches).is_empty();
 
-        let deletes = has(erases_data);
+        let erasing = Vec::from_iter(rows(&design.facts, |facts| facts.destructive_commands));
+        let deletes = faults.iter().any(|fault| !fault.is_setup() && runs_command(fault, &erasing));
         let stopped = extent(design, &select(|fault| stops_work(&fault.kind)));
         let isolated = extent(design, &select(|fault| fault.kind == Kind::Silence));
         // One silent host is a host failure. A degradation of the whole network is only the

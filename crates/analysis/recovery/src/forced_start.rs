@@ -32,17 +32,20 @@ impl ForcedStart {
         services: impl Iterator<Item = &'a str> + Clone,
         scenario: &Scenario,
     ) -> Option<ForcedStart> {
-        let forced = rows(|facts| facts.services).enumerate().filter(|(_, system)| {
-            services.clone().any(|service| system.are_used_by(service))
-                && system.forced_start.is_some_and(|(_, commands)| !commands(scenario).is_empty())
-        });
+        let forced =
+            rows(&scenario.facts, |facts| facts.services).enumerate().filter(|(_, system)| {
+                services.clone().any(|service| system.are_used_by(service, &scenario.facts))
+                    && system
+                        .forced_start
+                        .is_some_and(|(_, commands)| !commands(scenario).is_empty())
+            });
         let bits = forced.fold(0, |bits, (index, _)| bits | 1 << index);
         (bits != 0).then_some(ForcedStart(bits))
     }
 
     /// The commands in order.
     pub(super) fn commands(self, scenario: &Scenario) -> Vec<ForcedCommand> {
-        let systems = rows(|facts| facts.services).enumerate();
+        let systems = rows(&scenario.facts, |facts| facts.services).enumerate();
         let forced = systems.filter(|(index, _)| self.0 & 1 << index != 0);
         let steps = by_rank(forced.filter_map(|(_, system)| system.forced_start));
         steps.flat_map(|commands| commands(scenario)).collect()

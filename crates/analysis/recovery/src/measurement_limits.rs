@@ -151,13 +151,11 @@ fn contradicts_audit(record: &Record) -> bool {
     const ABOVE_THE_LOG: [&str; 4] =
         ["log/complete", "service/linearizable", "session/consistent-reads", "state/converges"];
     let violates = |property: &str| record.violations.iter().any(|it| it.property == property);
-    record.services.iter().any(|ServiceRecord { name, measure, .. }| {
+    record.services.iter().any(|ServiceRecord { name, measure, facts, .. }| {
         let is_blind = match name.as_str() {
             // It counts a znode's versions, which unacknowledged writes can take over.
             "zk-write" => violates("log/committed-survives"),
-            _ => {
-                ServiceRecord::is_audited_from_log(name) && ABOVE_THE_LOG.into_iter().any(violates)
-            }
+            _ => facts.audited_log().is_some() && ABOVE_THE_LOG.into_iter().any(violates),
         };
         is_blind && measure.loss.is_some_and(|loss| loss.lost_ops == 0)
     })

@@ -3,7 +3,7 @@
 
 use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::time::SimDuration;
-use hadr_core::model::Registry;
+use hadr_core::model::{FactTables, Registry};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec};
 
@@ -50,6 +50,8 @@ pub struct Cluster {
     pub(super) schedule: Option<Schedule>,
     /// Whether clients also write to it directly.
     pub(super) is_continuous: bool,
+    /// Tell the holders of shards, backups and unreplicated writes from the others.
+    facts: FactTables,
 }
 
 /// One series of periodic snapshots.
@@ -87,9 +89,14 @@ impl Store {
 
     /// The simulated job that keeps older states of all of it, if there is one.
     pub(super) fn backup_job(&self) -> Option<&str> {
-        let mut holders = self.home().holders().filter(|_| self.home().parts.len() == 1);
-        let job = holders.find(|it| lists(|facts| facts.backup_roles, &it.role));
-        job.map(|job| job.name.as_str())
+        let home = self.home();
+        // A job that holds one of several parts cannot restore the store.
+        if home.parts.len() != 1 {
+            return None;
+        }
+
+        let is_job = |role| lists(&home.facts, |facts| facts.backup_roles, role);
+        home.holders().find(|holder| is_job(&holder.role)).map(|job| job.name.as_str())
     }
 
     /// The name of the home cluster in the disk audit.
@@ -107,7 +114,13 @@ impl Cluster {
     }
 
     pub(super) fn shard_holders(&self) -> impl Iterator<Item = &ProcessSpec> {
-        self.holders().filter(|holder| is_sharded(&holder.role))
+        self.holders().filter(|holder| is_sharded(&self.facts, &holder.role))
+    }
+
+    /// The holders that can acknowledge a write before another server has it.
+    pub(super) fn asynchronous_holders(&self) -> impl Iterator<Item = &ProcessSpec> {
+        self.holders()
+            .filter(|holder| lists(&self.facts, |facts| facts.asynchronous_roles, &holder.role))
     }
 
     /// Whether some part has no holder left.
@@ -145,8 +158,9 @@ impl<'a> Finder<'a> {
     /// The stores that a client of `service` needs. It writes to the first.
     pub(super) fn stores(self, service: &str, client: &'a ProcessSpec) -> Vec<Store> {
         let group = self.group(client);
-        let known = Services::of(service).map(|services| (services.stores)(self, service, group));
-        let mut stores = known.unwrap_or_default();
+        let known = Services::of(service, self.registry.facts());
+        let mut stores =
+            known.map(|known| (known.stores)(self, service, group)).unwrap_or_default();
         stores.retain(|store| !store.home().parts.is_empty());
 
         // Nothing is known about the storage of a custom system, so its servers stand for it.
@@ -188,7 +202,9 @@ impl<'a> Finder<'a> {
 
     /// The group's processes of a role, or else the ungrouped ones.
     pub fn serving(self, role: &'static str, group: Group<'_>) -> Vec<&'a ProcessSpec> {
-        let of = |group| Vec::from_iter(self.of_role(role).filter(|one| self.group(one) == group));
+        let of = |group| {
+            Vec::from_iter(self.of_role(role).filter(|process| self.group(process) == group))
+        };
         Some(of(group)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(None))
     }
 
@@ -204,10 +220,12 @@ impl<'a> Finder<'a> {
 
     /// The clusters of `role` that serve `group`, in failover order. Never empty.
     pub fn failover_order(self, role: &'static str, group: Group<'_>) -> Vec<Group<'a>> {
-        let named = |name| self.of_role(role).map(|one| self.group(one)).find(|own| *own == name);
+        let named =
+            |name| self.of_role(role).map(|process| self.group(process)).find(|own| *own == name);
         let controllers = ["site-failover", "gslb"].map(|role| self.serving(role, group)).concat();
         let names = controllers.first().filter(|_| named(group).is_none());
-        let names = names.map(|one| self.setting(one, "hadr.site-failover.nameservices"));
+        let names =
+            names.map(|controller| self.setting(controller, "hadr.site-failover.nameservices"));
         let names = names.iter().flat_map(|names| names.split(','));
         let order = Vec::from_iter(names.filter_map(|name| named(Some(name.trim()))));
         if order.is_empty() { vec![self.cluster_of(role, group)] } else { order }
@@ -251,23 +269,26 @@ impl<'a> Finder<'a> {
     ) -> Store {
         let topology = &self.design.topology;
         let cluster = |group: Group<'a>| {
-            let parts = Vec::from_iter(parts(group).into_iter().filter(|it| !it.is_empty()));
+            let parts =
+                Vec::from_iter(parts(group).into_iter().filter(|holders| !holders.is_empty()));
             let host = parts.first().map(|holders| &topology.hosts[holders[0].host]);
             Cluster {
                 group: group.map(str::to_owned),
                 site: host.map_or(0, |host| topology.racks[host.rack].site),
-                parts: parts.into_iter().map(|it| it.into_iter().cloned().collect()).collect(),
+                parts: parts.into_iter().map(|part| part.into_iter().cloned().collect()).collect(),
                 snapshots: Vec::new(),
                 schedule: None,
                 is_continuous: false,
+                facts: self.registry.facts().clone(),
             }
         };
 
+        // A breadth-first search, which adds the delays along each chain of jobs.
         let mut clusters = vec![cluster(order[0])];
         let mut next = 0;
         while let Some(source) = clusters.get(next).cloned() {
             let delay = source.schedule.unwrap_or_default();
-            for link in links.iter().filter(|it| it.from == source.group.as_deref()) {
+            for link in links.iter().filter(|link| link.from == source.group.as_deref()) {
                 let known = clusters.iter().position(|known| known.group.as_deref() == link.to);
                 let at = known.unwrap_or(clusters.len());
                 clusters.extend(known.is_none().then(|| cluster(link.to)));
@@ -279,6 +300,7 @@ impl<'a> Finder<'a> {
             }
             next += 1;
         }
+
         let standbys = order[1..].iter().copied().map(cluster).collect();
         Store {
             system,

@@ -18,7 +18,6 @@ use super::horizon::{AUTOMATIC, Repeat, is_affordable};
 use super::remedy::{Remedy, ends_with_restart, replica_to_promote};
 use super::stores::Store;
 use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
-use crate::facts::lists;
 use crate::layout::links::asynchronous_primaries;
 
 /// A result that this many runs share, without exception, is not simulated again.
@@ -294,11 +293,9 @@ impl<'a> Trials<'a> {
     fn may_need_lost_disks(&self, record: &Record, service: &ServiceRecord) -> bool {
         let lost = self.lost_hosts(record);
         let stores = self.model.copies_of(service).stores.iter();
-        let mut holders = stores.flat_map(|store| store.home().holders());
-        let is_asynchronous =
-            |holder: &ProcessSpec| lists(|facts| facts.asynchronous_roles, &holder.role);
+        let mut holders = stores.flat_map(|store| store.home().asynchronous_holders());
         !self.model.failure.lost_with_site.is_empty()
-            || holders.any(|it| lost.contains_key(&it.host) && is_asynchronous(it))
+            || holders.any(|holder| lost.contains_key(&holder.host))
     }
 
     /// The result of earlier runs, if it may stand for this one. That a repair ends an interruption

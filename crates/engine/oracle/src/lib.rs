@@ -9,7 +9,6 @@ mod checkers;
 pub mod copies;
 mod deadline;
 mod formats;
-mod invariants;
 pub mod log;
 mod members;
 mod notation;
@@ -32,6 +31,7 @@ use deadline::Deadline;
 pub use deadline::GRACE;
 use formats::Formats;
 use hadr_core::collections::OrdMap;
+use hadr_core::engine::core::InvariantViolation;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
@@ -289,11 +289,11 @@ impl Oracle {
             || self.findings.runbook.as_ref().is_some_and(|runbook| runbook.is_in_progress())
     }
 
-    /// Reports a violation of a model's own invariant. `name` is `model/<name>`.
-    pub fn report_invariant(&mut self, name: &'static str, entry: (SimTime, EventId, ProcessId)) {
-        let (at, event, by) = entry;
-        let claim = invariants::violation_message(name, self.findings.names.process(by));
-        self.findings.report(at, name, Evidence { claim, events: vec![event] });
+    /// Reports that a model has violated one of its own invariants in `event`. `action` says what
+    /// the process did.
+    pub fn report_invariant(&mut self, broken: InvariantViolation, event: EventId, action: &str) {
+        let claim = format!("{} {action}", self.findings.process(broken.process));
+        self.findings.report(broken.at, broken.name, Evidence { claim, events: vec![event] });
     }
 
     /// Whether anything was found so far.

@@ -191,7 +191,7 @@ pub(super) fn assemble(
     for placed in population.all() {
         let model = model_of(placed, &mut build, registry)?;
         model_lease = model_lease.max(model.lease());
-        world.install(placed.process, decorate(model, placed, &population));
+        world.install(placed.process, decorate(model, placed, &population, registry));
     }
     let mut bugs = scenario.injected_bugs.iter().filter(|bug| !bug.starts_with(FIX));
     if let Some(bug) = bugs.find(|bug| is_absent(bug, &population, registry)) {
@@ -242,7 +242,8 @@ pub(super) fn blueprint(
     build: &mut Build<'_>,
     registry: &Registry,
 ) -> Result<Box<dyn Process>, String> {
-    model_of(placed, build, registry).map(|model| decorate(model, placed, build.population))
+    let model = model_of(placed, build, registry)?;
+    Ok(decorate(model, placed, build.population, registry))
 }
 
 fn model_of(

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
-use hadr_core::model::existing_data::{Cluster, DataAudit, Disks, Tally, audit_all};
+use hadr_core::model::existing_data::{Cluster, DataAudit, DataAuditor, Disks, Tally};
 use hadr_faults::{Backup, InjectionOutcome, Kind};
 use hadr_scenario::reader::metastore_store::RowStore;
 
@@ -99,7 +99,10 @@ impl Session {
         end.images = self.disk_images();
         let mut audit =
             DataAudit::new(&self.population, &self.scenario.sizes, &self.disks.changes, &end);
-        audit_all(&mut audit);
+        for auditor in self.registry.facts().rows::<DataAuditor>() {
+            auditor(&mut audit);
+        }
+
         let destroyed = audit.tallies.iter().filter_map(|(cluster, tally)| {
             let lost = lost_everywhere(&audit, cluster, tally);
             let group = cluster.group.as_ref().map_or(String::new(), |group| format!("/{group}"));

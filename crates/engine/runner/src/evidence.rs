@@ -70,7 +70,8 @@ mod tests {
     fn evidence_survives_storage() {
         let record = with_evidence();
         let text = serde_json::to_string(&record.clone().without_coverage()).unwrap();
-        let stored: Record = serde_json::from_str(&text).unwrap();
+        let mut stored: Record = serde_json::from_str(&text).unwrap();
+        stored.restore_facts(&sample::facts());
         assert_eq!(stored, record);
         assert_eq!(stored.evidence.named_events.0, record.evidence.named_events.0);
     }

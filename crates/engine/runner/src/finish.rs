@@ -16,6 +16,7 @@ use super::record::{
     ExitRecord, FailoverRecord, FaultRecord, MessageCountRow, Phase, Record, ResourceRecord,
     ServiceRecord,
 };
+use super::service_facts::ServiceFacts;
 use super::session::Session;
 use super::trace::{KindCounts, Step, Trace};
 
@@ -258,8 +259,15 @@ impl Session {
                 measure.loss = measure.loss.map(Loss::of_one_side);
             }
             let phases = Vec::new();
-            let lacks_audit = super::harms::lacks_audit(service, &measure);
-            services.push(ServiceRecord { name: service.clone(), measure, phases, lacks_audit });
+            let facts = ServiceFacts::of(service, self.registry.facts());
+            let lacks_audit = super::unmeasured::lacks_audit(facts, &measure);
+            services.push(ServiceRecord {
+                name: service.clone(),
+                measure,
+                phases,
+                lacks_audit,
+                facts,
+            });
         }
         services.sort_by(|one, other| one.name.cmp(&other.name));
         let message_counts = self.world.message_counts();

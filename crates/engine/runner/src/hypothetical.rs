@@ -1,24 +1,19 @@
 //! Recognises designs with a role that no released software has.
 
-use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_core::model::{Registry, RoleSpec};
 use hadr_scenario::Scenario;
 
-/// The built-in systems that exist in no release. Supplied at link time.
-pub struct HypotheticalSystems(pub &'static [System]);
-
-inventory::collect!(HypotheticalSystems);
+/// The name of a role of a built-in system that exists in no release.
+pub struct HypotheticalRole(pub &'static str);
 
 /// Whether the design places a role of a built-in research system, or a role of your own whose
 /// description starts with "hypothetical".
 pub fn is_hypothetical(design: &Scenario, registry: &Registry) -> bool {
-    let mut roles = registry.roles().filter(|role| is_built_in(role) || declares_itself(role));
-    roles.any(|role| design.topology.processes.iter().any(|process| process.built_by == role.name))
-}
+    let built_in = registry.facts().rows::<HypotheticalRole>().iter().map(|role| role.0);
+    let custom = registry.roles().filter(|role| declares_itself(role)).map(|role| role.name);
 
-fn is_built_in(role: &RoleSpec) -> bool {
-    let systems = inventory::iter::<HypotheticalSystems>().flat_map(|systems| systems.0);
-    let mut roles = systems.flat_map(|system| system.roles.iter().copied().flatten());
-    roles.any(|known| known.name == role.name)
+    let processes = &design.topology.processes;
+    built_in.chain(custom).any(|role| processes.iter().any(|process| process.built_by == role))
 }
 
 /// This is how the manual tells other programs to mark a role.

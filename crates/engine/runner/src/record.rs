@@ -12,6 +12,7 @@ use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
 
 pub use super::event_times::NTH_MAX;
+use crate::service_facts::ServiceFacts;
 
 /// A finished run.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -157,6 +158,9 @@ pub struct ServiceRecord {
     pub phases: Vec<Phase>,
     /// Whether this run did not read back the service's writes, although other runs do.
     pub lacks_audit: bool,
+    /// What its system states about it. See [`Record::restore_facts`].
+    #[serde(skip)]
+    pub facts: ServiceFacts,
 }
 
 impl ServiceRecord {

@@ -2,13 +2,21 @@
 
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::model::FactTables;
 use hadr_measure::evidence::{Evidence, TracedPhase};
 use hadr_oracle::sometimes::Reached;
 
 use crate::record::*;
+use crate::service_facts::ServiceFacts;
 use crate::trace::{
     Lane, Message, PathSegment, Request, RequestResult, State, StateInterval, Step, Trace,
 };
+
+/// The facts of the sample's services.
+pub fn facts() -> FactTables {
+    let reader = ServiceFacts { service: "hdfs-meta-read", reads_data: true, ..Default::default() };
+    FactTables::default().with([reader])
+}
 
 fn at(ms: u64) -> SimTime {
     SimTime::START + SimDuration::from_millis(ms)
@@ -102,11 +110,13 @@ pub fn record() -> Record {
                 measure: reads,
                 phases: vec![],
                 lacks_audit: false,
+                facts: ServiceFacts::of("hdfs-meta-read", &facts()),
             },
             ServiceRecord {
                 name: "hdfs-meta-write".into(),
                 measure: writes,
                 lacks_audit: false,
+                facts: ServiceFacts::of("hdfs-meta-write", &facts()),
                 phases: vec![
                     phase("detection", 1_003, &[("health check", 1_000)]),
                     phase("lock", 3, &[]),

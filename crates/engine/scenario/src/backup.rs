@@ -2,20 +2,25 @@
 
 use hadr_core::engine::time::SimDuration;
 
-use crate::model::Scenario;
+use crate::model::{ProcessSpec, Scenario, Topology};
 
-/// The systems that a backup can name, each with the roles that show that a design runs it.
-pub(crate) const SYSTEMS: [(&str, &[&str]); 9] = [
-    ("hdfs", &["namenode"]),
-    ("hbase", &["hbase-master"]),
-    ("kafka", &["kafka-broker"]),
-    ("kudu", &["kudu-master"]),
-    ("database", &["database", "postgresql"]),
-    ("elasticsearch", &["elasticsearch"]),
-    ("etcd", &["etcd"]),
-    ("zookeeper", &["zookeeper"]),
-    ("kerberos", &["kdc"]),
-];
+/// A system that a backup can name.
+#[derive(Clone, Copy, Debug)]
+pub struct BackupSystem {
+    pub name: &'static str,
+    /// Any of these roles shows that a design runs the system. Messages name the first.
+    pub roles: &'static [&'static str],
+}
+
+impl BackupSystem {
+    pub(crate) fn first_server(self, topology: &Topology) -> Option<&ProcessSpec> {
+        topology.processes.iter().find(|process| self.roles.contains(&&*process.role))
+    }
+}
+
+/// A role whose second cluster is the cold standby that `cold_standby = true` selects.
+#[derive(Clone, Copy, Debug)]
+pub struct StandbyRole(pub &'static str);
 
 /// One `[[backup]]`: a full copy in object storage, and the changes of each interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -47,10 +52,9 @@ impl Scenario {
     /// The first site that runs a system of `backup`, from which its data is sent.
     pub fn source_of(&self, backup: &BackupPolicy) -> usize {
         let topology = &self.topology;
-        let roles = SYSTEMS.iter().filter(|(system, _)| backup.covers(system));
-        let mut first = roles.filter_map(|(_, roles)| {
-            topology.processes.iter().find(|process| roles.contains(&&*process.role))
-        });
-        first.next().map_or(0, |process| topology.racks[topology.hosts[process.host].rack].site)
+        let systems = self.facts.rows::<BackupSystem>().iter();
+        let mut covered = systems.filter(|system| backup.covers(system.name));
+        let server = covered.find_map(|system| system.first_server(topology));
+        server.map_or(0, |server| topology.racks[topology.hosts[server.host].rack].site)
     }
 }

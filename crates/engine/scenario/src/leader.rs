@@ -7,30 +7,24 @@ use crate::vocabulary::Vocabulary;
 
 pub(crate) const LEADER: &str = "leader";
 
-/// The prefix of a system's services, and its leader. The first row whose role is placed applies.
-const SELECTORS: &[(&str, &str)] = &[
-    ("hdfs-", "active-namenode"),
-    ("yarn-", "active-resourcemanager"),
-    ("hbase-", "active-hbase-master"),
-    ("kafka-", "kraft-leader"),
-    ("kafka-", "controller-broker"),
-    ("es-", "elected-master"),
-    ("kube-", "leading-controller-manager"),
-    ("etcd-", "etcd-leader"),
-    ("zk-", "zk-leader"),
-    ("kudu-", "leading-kudu-master"),
-    ("hms-", "primary-database"),
-    ("sql-", "active-catalogd"),
-    ("kerberos-", "primary-kdc"),
-];
+/// The leader of a system. Of several rows for one system, the first whose role is placed applies.
+#[derive(Clone, Copy, Debug)]
+pub struct Leader {
+    /// The start of the names of the system's services, such as `hdfs-`.
+    pub service_prefix: &'static str,
+    pub selector: &'static str,
+}
 
 /// The selector for the leader of the system that the first workload calls.
 pub(crate) fn selector(topology: &Topology, vocabulary: &Vocabulary) -> Option<Group> {
-    let processes = || topology.processes.iter();
-    let client = processes().find(|process| process.load == Some(0))?;
+    let client = topology.processes.iter().find(|process| process.load == Some(0))?;
     let service = vocabulary.services.iter().find(|service| service.client == client.role)?;
-    let rows = SELECTORS.iter().filter(|(prefix, _)| service.name.starts_with(prefix));
-    let mut selectors = rows.filter_map(|(_, name)| vocabulary.selector(name));
-    let found = selectors.find(|selector| processes().any(|one| one.role == selector.role))?;
+
+    let leaders = vocabulary.facts.rows::<Leader>().iter();
+    let mut selectors = leaders
+        .filter(|leader| service.name.starts_with(leader.service_prefix))
+        .filter_map(|leader| vocabulary.selector(leader.selector));
+    let is_placed = |role| topology.processes.iter().any(|process| process.role == role);
+    let found = selectors.find(|selector| is_placed(selector.role))?;
     Some(Group::Selector(found.name.to_owned()))
 }

@@ -12,7 +12,7 @@ pub mod disk_space;
 mod fault_space;
 pub mod ignored;
 mod key_index;
-mod leader;
+pub mod leader;
 mod mode;
 pub mod model;
 pub mod neutral_targets;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::config::{Config, Profile};
 use hadr_core::engine::random::distributions::Latency;
 use hadr_core::engine::time::SimDuration;
+use hadr_core::model::FactTables;
 pub use hadr_core::model::{Arrival, Load};
 use hadr_faults::Fault;
 
@@ -58,6 +59,8 @@ pub struct Scenario {
     pub injected_bugs: Vec<String>,
     /// Present in files written by the fuzzer.
     pub finding: Option<Finding>,
+    /// The facts of the registry with which it was read.
+    pub facts: FactTables,
 }
 
 /// Identifies the run in which the fuzzer found a violation.

@@ -14,8 +14,18 @@ pub struct NeutralTarget {
     pub meaning: &'static str,
     /// What a design lacks if no selector applies.
     pub(crate) needs: &'static str,
-    /// The first whose role the design has applies. etcd is last, because it may serve Kubernetes.
-    selectors: &'static [&'static str],
+    /// Picks the selector that it stands for in a design with this store.
+    selector_of: fn(&MetadataStore) -> Option<&'static str>,
+}
+
+/// The selectors of a replicated metadata store. The first store that a design runs applies.
+#[derive(Clone, Copy, Debug)]
+pub struct MetadataStore {
+    pub leader: &'static str,
+    /// Selects the smallest majority of its servers.
+    pub majority: &'static str,
+    /// Whether `journal-leader` applies to it.
+    pub is_journal: bool,
 }
 
 pub const NEUTRAL_TARGETS: &[NeutralTarget] = &[
@@ -23,26 +33,26 @@ pub const NEUTRAL_TARGETS: &[NeutralTarget] = &[
         name: LEADER,
         meaning: "the leader of the system that the first workload calls",
         needs: "known leader for its first workload",
-        selectors: &[],
+        selector_of: |_| None,
     },
     NeutralTarget {
         name: "store-leader",
         meaning: "the leader of the design's metadata store; with QJM, which has none, one \
                   JournalNode",
         needs: "replicated metadata store",
-        selectors: &["pbft-primary", "redis-master", "jn-storing", "etcd-leader"],
+        selector_of: |store| Some(store.leader),
     },
     NeutralTarget {
         name: "store-majority",
         meaning: "the smallest majority of the servers of the design's metadata store",
         needs: "replicated metadata store",
-        selectors: &["pbft-majority", "redis-majority", "jn-majority", "etcd-majority"],
+        selector_of: |store| Some(store.majority),
     },
     NeutralTarget {
         name: "journal-leader",
         meaning: "like store-leader, but only in designs with JournalNodes or PBFT replicas",
         needs: "JournalNodes or PBFT replicas",
-        selectors: &["pbft-primary", "jn-storing"],
+        selector_of: |store| store.is_journal.then_some(store.leader),
     },
 ];
 
@@ -52,7 +62,8 @@ impl NeutralTarget {
     }
 
     pub(crate) fn selectors(self, vocabulary: &Vocabulary) -> impl Iterator<Item = &SelectorInfo> {
-        self.selectors.iter().filter_map(|name| vocabulary.selector(name))
+        let stores = vocabulary.facts.rows::<MetadataStore>().iter();
+        stores.filter_map(self.selector_of).filter_map(|name| vocabulary.selector(name))
     }
 
     pub(crate) fn resolve(self, topology: &Topology, vocabulary: &Vocabulary) -> Option<Group> {

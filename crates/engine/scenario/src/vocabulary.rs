@@ -2,7 +2,7 @@
 
 use hadr_core::engine::config::{Key, Profile};
 use hadr_core::history::Role;
-use hadr_core::model::{PartSpec, Registry, SelectionRule};
+use hadr_core::model::{FactTables, PartSpec, Registry, SelectionRule};
 
 use super::model::{Scenario, Settings};
 use crate::Override;
@@ -35,6 +35,8 @@ pub struct Vocabulary {
     pub parts: Vec<PartSpec>,
     /// Injectable bugs.
     pub bugs: Vec<NameInfo>,
+    /// What the systems state beyond their names, such as their leaders and limits.
+    pub facts: FactTables,
     /// Derived from `sections`, which must not change after the first lookup of a key.
     pub key_index: KeyIndex,
 }
@@ -229,6 +231,7 @@ impl Vocabulary {
                 .collect(),
             parts: registry.parts().copied().collect(),
             bugs: registry.bugs().map(|bug| info(bug.name, bug.meaning)).collect(),
+            facts: registry.facts().clone(),
             key_index: KeyIndex::default(),
         }
     }

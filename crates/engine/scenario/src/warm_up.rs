@@ -7,19 +7,21 @@ use hadr_faults::{Fault, Kind};
 use crate::model::ProcessSpec;
 use crate::{Scenario, Vocabulary};
 
-/// Each role that makes periodic copies, and the key of its interval.
-pub const COPIES: [(&str, &str); 10] = [
-    ("distcp", "hadr.distcp.interval"),
-    ("snapshot-policy", "hadr.snapshot-policy.interval"),
-    ("fsimage-backup", "hadr.fsimage-backup.period"),
-    ("fsimage-backup", "hadr.fsimage-backup.edits-period"),
-    ("secondary-namenode", "dfs.namenode.checkpoint.period"),
-    ("database", "hadr.database.copy-interval"),
-    ("database-backup", "hadr.database-backup.log-interval"),
-    ("hive-repl", "hadr.hive-repl.interval"),
-    ("kudu-backup", "hadr.kudu-backup.interval"),
-    ("kdc", "hadr.kdc.propagation-interval"),
-];
+/// A role that makes periodic copies, and the key of their interval.
+#[derive(Clone, Copy, Debug)]
+pub struct CopyInterval {
+    pub role: &'static str,
+    pub key: &'static str,
+}
+
+/// A fact about the first activation of a system without automatic failover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activation {
+    /// The operator command that makes a server active.
+    Command(&'static str),
+    /// A role that can start only after HDFS has become active.
+    WaitingRole(&'static str),
+}
 
 /// A warm-up below the default was chosen to study the start itself.
 const DEFAULT: SimDuration = SimDuration::from_secs(30);
@@ -57,11 +59,13 @@ pub fn periodic_copies<'a>(of: &'a Scenario, vocabulary: &Vocabulary) -> Vec<Per
         let is_default = config.explicit_setting(key).is_none();
         Some(PeriodicCopy { process, key: name, interval, is_default })
     };
-    let jobs = COPIES.into_iter().flat_map(|(role, key)| {
-        let processes = of.topology.processes.iter().filter(move |one| one.built_by == role);
-        processes.map(move |process| (process, key))
-    });
-    jobs.filter_map(|(process, key)| copy(process, key)).collect()
+
+    let mut copies = Vec::new();
+    for &CopyInterval { role, key } in of.facts.rows() {
+        let jobs = of.topology.processes.iter().filter(|process| process.built_by == role);
+        copies.extend(jobs.filter_map(|job| copy(job, key)));
+    }
+    copies
 }
 
 /// The scenario's warm-up, lengthened if the start would otherwise be measured.
@@ -69,24 +73,31 @@ pub(crate) fn needed(of: &Scenario, vocabulary: &Vocabulary) -> SimDuration {
     let given = of.run.warm_up;
     if COVERS_COPIES <= given {
         let changed = periodic_copies(of, vocabulary).into_iter().filter(|copy| !copy.is_default);
-        let missed =
-            changed.map(|copy| copy.interval).filter(|it| (given..=INTERVAL_MAX).contains(it));
+        let missed = changed
+            .map(|copy| copy.interval)
+            .filter(|interval| (given..=INTERVAL_MAX).contains(interval));
         return missed.max().map_or(given, |interval| interval + COPY_TIME);
     }
-    if given < DEFAULT || !of.faults.iter().any(is_first_activation) {
+
+    let activation = of.facts.rows::<Activation>();
+    if given < DEFAULT || !of.faults.iter().any(|fault| is_first_activation(fault, activation)) {
         return given;
     }
 
     // The command runs halfway through the warm-up. By then, clients sleep for up to 23 s between
     // attempts, and the daemons that need HDFS have yet to start.
     let waits = |process: &ProcessSpec| {
-        ["hbase-master", "resourcemanager", "metastore", "router"].contains(&process.role.as_str())
+        activation
+            .iter()
+            .any(|fact| matches!(fact, Activation::WaitingRole(role) if *role == process.role))
     };
     given.max(DEFAULT.times(if of.topology.processes.iter().any(waits) { 6 } else { 2 }))
 }
 
-fn is_first_activation(fault: &Fault) -> bool {
-    const COMMANDS: [&str; 2] = ["haadmin-transition-to-active", "rmadmin-transition-to-active"];
+fn is_first_activation(fault: &Fault, activation: &[Activation]) -> bool {
+    let Kind::Admin { command, .. } = &fault.kind else { return false };
     fault.is_setup()
-        && matches!(&fault.kind, Kind::Admin { command, .. } if COMMANDS.contains(&&**command))
+        && activation
+            .iter()
+            .any(|fact| matches!(fact, Activation::Command(name) if name == command))
 }

@@ -194,12 +194,5 @@ impl CopySpec {
     }
 }
 
-/// Each function lists the copies of one built-in system. They are supplied at link time.
-pub struct CopyFinders(pub &'static [fn(&Population) -> Vec<CopySpec>]);
-
-inventory::collect!(CopyFinders);
-
-pub fn copy_specs(population: &Population) -> impl Iterator<Item = CopySpec> {
-    let finders = inventory::iter::<CopyFinders>().flat_map(|finders| finders.0);
-    finders.flat_map(|find| find(population))
-}
+/// Lists the copies of one system.
+pub type CopyFinder = fn(&Population) -> Vec<CopySpec>;

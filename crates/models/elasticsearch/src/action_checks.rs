@@ -4,6 +4,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::consensus::Vote;
 use crate::protocol::state::{AllocationId, ClusterState, NodeId, Routing, Stamp};
 
@@ -22,7 +23,7 @@ impl Acceptances {
             let accepted = config.iter().filter(|id| self.0.get(&id.process) == Some(&state.stamp));
             config.len() / 2 < accepted.count()
         });
-        require("model/es-commit-has-quorum", holds)
+        require(invariants::ES_COMMIT_HAS_QUORUM, holds)
     }
 }
 
@@ -39,7 +40,7 @@ impl Confirmations {
 
     pub(crate) fn may_acknowledge(&self, end: usize, in_sync: &OrdSet<AllocationId>) -> Checked {
         let holds = in_sync.iter().all(|copy| Some(&end) <= self.0.get(copy));
-        require("model/es-write-reaches-in-sync-copies", holds)
+        require(invariants::ES_WRITE_REACHES_IN_SYNC_COPIES, holds)
     }
 }
 
@@ -53,20 +54,21 @@ pub(crate) struct Elections {
 }
 
 impl Elections {
-    const NEWEST_TERM: &str = "model/es-obeys-newest-term";
-
     pub(crate) fn on_vote(&mut self, vote: &Vote) {
         let last = self.received.entry(vote.voter.id).or_default();
         *last = (vote.term, vote.accepted).max(*last);
     }
 
     pub(crate) fn may_vote(&mut self, term: u64) -> Checked {
-        require(Self::NEWEST_TERM, std::mem::replace(&mut self.voted_in, term) < term)
+        require(
+            invariants::ES_OBEYS_NEWEST_TERM,
+            std::mem::replace(&mut self.voted_in, term) < term,
+        )
     }
 
     /// The candidate that has this node's vote would not know of a state from an earlier term.
     pub(crate) const fn may_accept(&self, stamp: Stamp) -> Checked {
-        require(Self::NEWEST_TERM, self.voted_in <= stamp.term)
+        require(invariants::ES_OBEYS_NEWEST_TERM, self.voted_in <= stamp.term)
     }
 
     /// A voter with a fresher state does not count, because that state may be committed.
@@ -76,7 +78,7 @@ impl Elections {
         };
         let configs = [&state.committed_config, &state.accepted_config];
         let holds = configs.iter().all(|it| it.len() / 2 < it.iter().filter(supports).count());
-        require("model/es-election-has-quorum", holds)
+        require(invariants::ES_ELECTION_HAS_QUORUM, holds)
     }
 }
 
@@ -86,7 +88,7 @@ pub(crate) fn may_allocate(before: &[Routing], after: &[Routing]) -> Checked {
         let is_new = old.primary.is_none() && !old.in_sync.is_empty();
         new.primary.filter(|_| is_new).is_none_or(|id| old.in_sync.contains(&id))
     });
-    require("model/es-primary-is-in-sync", holds)
+    require(invariants::ES_PRIMARY_IS_IN_SYNC, holds)
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod disk_watermarks;
 mod events;
 pub mod existing_data;
 mod ingest;
+pub mod invariants;
 mod keys;
 mod master;
 mod metrics;

@@ -12,6 +12,7 @@ use super::steps::{AfterClose, Closing, ConnectReason, Origin, Reading, Sleeping
 use super::types::{
     Breadcrumb, Code, Contents, Effect, Input, LockNode, NodeEvent, SessionEvent, State,
 };
+use crate::invariants;
 
 /// `SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE`, before a failed winner tries again.
 pub const SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE: SimDuration = SimDuration::from_millis(1_000);
@@ -171,7 +172,7 @@ impl Election {
                 // An active node has hit its own lock. Released versions do this after a connection
                 // loss.
                 let is_own = self.state == State::Active;
-                out.invariant("model/elector-joins-once", !(is_own && self.rules.asks_once));
+                out.invariant(invariants::ELECTOR_JOINS_ONCE, !(is_own && self.rules.asks_once));
                 self.become_standby(true, out);
             }
             Err(Code::NodeExists) => {
@@ -457,7 +458,7 @@ impl Election {
 
     /// `fatalError`. Session expiry must not lead here, since it should start a new session.
     fn fatal_error(&mut self, reason: &'static str, code: Code, out: &mut Outbox<Effect>) {
-        out.invariant("model/elector-outlives-its-session", code != Code::SessionExpired);
+        out.invariant(invariants::ELECTOR_OUTLIVES_ITS_SESSION, code != Code::SessionExpired);
         self.close(AfterClose::Fatal(reason), out);
     }
 

@@ -5,6 +5,7 @@ use hadr_core::protocol::with_injected_bugs;
 
 use super::*;
 use crate::bugs::BUGS;
+use crate::invariants;
 
 const RETRIES: u32 = 3;
 
@@ -389,7 +390,7 @@ fn session_expired_result_is_not_fatal() {
     let mut out = Outbox::default();
     late.into_iter().for_each(|input| elector.step(input, &mut out));
     assert_eq!(out.effects, [Effect::Close]);
-    assert_eq!(out.broken, ["model/elector-outlives-its-session"]);
+    assert_eq!(out.broken, [invariants::ELECTOR_OUTLIVES_ITS_SESSION]);
     let effects = feed(&mut elector, [Input::Closed]);
     assert_eq!(
         effects,

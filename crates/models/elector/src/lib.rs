@@ -8,6 +8,7 @@ pub mod controller;
 pub mod election;
 pub mod fencing;
 pub mod health;
+pub mod invariants;
 pub mod manual;
 pub mod rules;
 mod steps;

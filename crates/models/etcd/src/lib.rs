@@ -3,6 +3,7 @@
 pub mod api;
 pub mod client_lib;
 pub mod existing_data;
+pub mod invariants;
 pub mod keys;
 mod server;
 mod shared;

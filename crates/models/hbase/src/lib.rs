@@ -10,6 +10,7 @@ mod cluster;
 mod commands;
 mod daemon;
 mod events;
+pub mod invariants;
 pub mod keys;
 mod master;
 mod names;

@@ -20,6 +20,7 @@ pub mod file_system;
 mod fixes;
 pub mod haadmin;
 mod image_transfer;
+pub mod invariants;
 pub mod journal_roles;
 pub mod journalnode;
 pub mod keys;

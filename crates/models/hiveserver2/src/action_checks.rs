@@ -3,11 +3,13 @@
 use hadr_core::protocol::action_check::{Checked, require};
 use hadr_zookeeper::client_lib::ZkEvent;
 
+use crate::invariants;
+
 /// `children` is the listing on which the server acts.
 pub(crate) fn lead(children: &[impl AsRef<str>], session: u64) -> Checked {
     let first = children.iter().map(AsRef::as_ref).min_by_key(|name| name.rsplit('=').next());
     let is_own = first.is_some_and(|name| name.contains(&format!(";session={session};")));
-    require("model/hiveserver2-leads-with-first-znode", is_own)
+    require(invariants::HIVESERVER2_LEADS_WITH_FIRST_ZNODE, is_own)
 }
 
 /// Whether the ZooKeeper client has a connection.
@@ -27,12 +29,12 @@ impl Connection {
 
     /// A disconnected server would not learn that its session has expired.
     pub(crate) const fn may_lead(&self) -> Checked {
-        require("model/hiveserver2-leads-while-connected", self.is_up)
+        require(invariants::HIVESERVER2_LEADS_WHILE_CONNECTED, self.is_up)
     }
 }
 
 pub(crate) const fn may_be_passive(has_clients: bool) -> Checked {
-    require("model/hiveserver2-serves-while-leader", !has_clients)
+    require(invariants::HIVESERVER2_SERVES_WHILE_LEADER, !has_clients)
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 mod action_checks;
 mod events;
+pub mod invariants;
 mod jdbc;
 mod lookup;
 mod query_client;

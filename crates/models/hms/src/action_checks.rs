@@ -7,13 +7,7 @@ use super::api::{HmsRequest, HmsResponse, TxnRequest};
 use super::housekeeping::Task;
 use super::script::{NOTIFICATION_LOG, TBLS};
 use super::txns::{ABORTED, COMMITTED, HIVE_LOCKS, TXNS, number_of};
-
-const LOCKS_ROWS: &str = "model/metastore-locks-before-update";
-const COMMITS_FIRST: &str = "model/metastore-commits-before-success";
-const LOGS_EVENTS: &str = "model/metastore-logs-its-changes";
-const FREE_LOCKS: &str = "model/metastore-grants-free-locks";
-const ENDED_TXNS: &str = "model/metastore-ends-transactions-once";
-const LEADER_TASKS: &str = "model/housekeeping-needs-leadership";
+use crate::invariants;
 
 /// The evidence from one attempt at a call.
 #[derive(Clone, Debug, Default)]
@@ -34,9 +28,9 @@ impl CallChecks {
     pub(super) fn on_statement(&self, statement: Statement) -> Checked {
         let Statement::Put(row, _) = statement else { return Ok(()) };
         let locked = self.locked.iter().find(|(locked, _)| *locked == row);
-        require(LOCKS_ROWS, row.table == TBLS || locked.is_some())?;
+        require(invariants::METASTORE_LOCKS_BEFORE_UPDATE, row.table == TBLS || locked.is_some())?;
         let has_ended = matches!(locked, Some((_, None | Some(ABORTED | COMMITTED))));
-        require(ENDED_TXNS, row.table != TXNS || !has_ended)
+        require(invariants::METASTORE_ENDS_TRANSACTIONS_ONCE, row.table != TXNS || !has_ended)
     }
 
     pub(super) fn on_reply(&mut self, statement: Statement, reply: &Reply) {
@@ -78,16 +72,19 @@ impl CallChecks {
             (_, HmsResponse::Lock(lock, true)) => {
                 let older = lock - number_of(*lock)..*lock;
                 let is_free = |locks: &Vec<u64>| !locks.iter().any(|other| older.contains(other));
-                require(FREE_LOCKS, self.hive_locks.as_ref().is_some_and(is_free))?;
+                require(
+                    invariants::METASTORE_GRANTS_FREE_LOCKS,
+                    self.hive_locks.as_ref().is_some_and(is_free),
+                )?;
             }
             (HmsRequest::Txn(TxnRequest::Commit(_)), HmsResponse::Done) => {
-                require(ENDED_TXNS, !self.txn_is_lost)?;
+                require(invariants::METASTORE_ENDS_TRANSACTIONS_ONCE, !self.txn_is_lost)?;
             }
             (_, HmsResponse::Done | HmsResponse::Txn(_) | HmsResponse::Compaction(_)) => {}
             _ => return Ok(()),
         }
-        require(COMMITS_FIRST, !self.has_uncommitted_write)?;
-        require(LOGS_EVENTS, self.changed_table == self.logged_event)
+        require(invariants::METASTORE_COMMITS_BEFORE_SUCCESS, !self.has_uncommitted_write)?;
+        require(invariants::METASTORE_LOGS_ITS_CHANGES, self.changed_table == self.logged_event)
     }
 }
 
@@ -103,7 +100,7 @@ impl LeaderCheck {
     }
 
     pub(super) fn on_task(self, task: Task) -> Checked {
-        require(LEADER_TASKS, self.0 || task == Task::Lease)
+        require(invariants::HOUSEKEEPING_NEEDS_LEADERSHIP, self.0 || task == Task::Lease)
     }
 }
 
@@ -121,8 +118,14 @@ mod tests {
             checks.on_statement(Statement::Put(TXN, COMMITTED))
         };
         assert_eq!(commit_after(Statement::Lock(TXN), 0), Ok(()));
-        assert_eq!(commit_after(Statement::Read(TXN), 0), Err(LOCKS_ROWS));
-        assert_eq!(commit_after(Statement::Lock(TXN), ABORTED), Err(ENDED_TXNS));
+        assert_eq!(
+            commit_after(Statement::Read(TXN), 0),
+            Err(invariants::METASTORE_LOCKS_BEFORE_UPDATE)
+        );
+        assert_eq!(
+            commit_after(Statement::Lock(TXN), ABORTED),
+            Err(invariants::METASTORE_ENDS_TRANSACTIONS_ONCE)
+        );
     }
 
     #[test]
@@ -135,7 +138,15 @@ mod tests {
             checks.on_reply(statement, &Reply::Done);
             checks.on_response(request, &HmsResponse::Done)
         });
-        assert_eq!(results, [Err(COMMITS_FIRST), Err(LOGS_EVENTS), Err(COMMITS_FIRST), Ok(())]);
+        assert_eq!(
+            results,
+            [
+                Err(invariants::METASTORE_COMMITS_BEFORE_SUCCESS),
+                Err(invariants::METASTORE_LOGS_ITS_CHANGES),
+                Err(invariants::METASTORE_COMMITS_BEFORE_SUCCESS),
+                Ok(())
+            ]
+        );
     }
 
     #[test]
@@ -146,7 +157,7 @@ mod tests {
             checks.on_row_written(is_event);
             checks.on_response(request, &HmsResponse::Done)
         });
-        assert_eq!(results, [Err(LOGS_EVENTS), Ok(())]);
+        assert_eq!(results, [Err(invariants::METASTORE_LOGS_ITS_CHANGES), Ok(())]);
     }
 
     #[test]
@@ -157,7 +168,7 @@ mod tests {
             let request = HmsRequest::Txn(TxnRequest::CheckLock(lock));
             checks.on_response(request, &HmsResponse::Lock(lock, true))
         });
-        assert_eq!(results, [Ok(()), Err(FREE_LOCKS)]);
+        assert_eq!(results, [Ok(()), Err(invariants::METASTORE_GRANTS_FREE_LOCKS)]);
     }
 
     #[test]
@@ -166,6 +177,6 @@ mod tests {
         assert_eq!(check.on_task(Task::Initiate), Ok(()));
         check.on_response(&HmsResponse::Lock(2, false));
         assert_eq!(check.on_task(Task::Lease), Ok(()));
-        assert_eq!(check.on_task(Task::Initiate), Err(LEADER_TASKS));
+        assert_eq!(check.on_task(Task::Initiate), Err(invariants::HOUSEKEEPING_NEEDS_LEADERSHIP));
     }
 }

@@ -19,6 +19,7 @@ mod handler;
 mod housekeeping;
 mod insert_audit;
 mod inserts;
+pub mod invariants;
 pub mod keys;
 mod local;
 mod object_store;

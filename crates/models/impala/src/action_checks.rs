@@ -4,10 +4,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use super::api::{ActiveCatalogd, Registration};
-
-const ACTIVE_PUBLISHES: &str = "model/statestored-publishes-while-active";
-const MISSED_HEARTBEATS: &str = "model/statestored-waits-for-heartbeats";
-const FOLLOWS_ACTIVE: &str = "model/subscriber-follows-active";
+use crate::invariants;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct StatestoredChecks {
@@ -20,7 +17,7 @@ impl StatestoredChecks {
     /// `updates_sent` counts all calls to subscribers so far, except heartbeats.
     pub(super) const fn after_step(&mut self, updates_sent: u64, is_active: bool) -> Checked {
         let before = std::mem::replace(&mut self.updates_sent, updates_sent);
-        require(ACTIVE_PUBLISHES, is_active || before == updates_sent)
+        require(invariants::STATESTORED_PUBLISHES_WHILE_ACTIVE, is_active || before == updates_sent)
     }
 
     pub(super) fn on_heartbeat(&mut self, registration: u64, succeeded: bool) {
@@ -32,7 +29,10 @@ impl StatestoredChecks {
     }
 
     pub(super) fn on_eviction(&mut self, registration: u64, missed_max: u64) -> Checked {
-        require(MISSED_HEARTBEATS, Some(missed_max) <= self.missed.remove(&registration))
+        require(
+            invariants::STATESTORED_WAITS_FOR_HEARTBEATS,
+            Some(missed_max) <= self.missed.remove(&registration),
+        )
     }
 }
 
@@ -68,7 +68,7 @@ impl SubscriberChecks {
 
     pub(super) fn on_update_applied(&self, from: Registration) -> Checked {
         let current = self.active.and_then(|active| self.registrations.get(&active));
-        require(FOLLOWS_ACTIVE, current == Some(&from))
+        require(invariants::SUBSCRIBER_FOLLOWS_ACTIVE, current == Some(&from))
     }
 
     pub(super) fn on_catalogd_change(
@@ -78,7 +78,10 @@ impl SubscriberChecks {
         (_, version): ActiveCatalogd,
     ) -> Checked {
         self.on_update_applied(from)?;
-        require(FOLLOWS_ACTIVE, old.is_none_or(|(_, known)| known <= version))
+        require(
+            invariants::SUBSCRIBER_FOLLOWS_ACTIVE,
+            old.is_none_or(|(_, known)| known <= version),
+        )
     }
 }
 
@@ -90,7 +93,10 @@ mod tests {
     fn standby_sends_no_updates() {
         let mut checks = StatestoredChecks::default();
         assert_eq!([checks.after_step(3, true), checks.after_step(3, false)], [Ok(()); 2]);
-        assert_eq!(checks.after_step(4, false), Err(ACTIVE_PUBLISHES));
+        assert_eq!(
+            checks.after_step(4, false),
+            Err(invariants::STATESTORED_PUBLISHES_WHILE_ACTIVE)
+        );
     }
 
     #[test]
@@ -100,7 +106,7 @@ mod tests {
             heartbeats.into_iter().for_each(|succeeded| checks.on_heartbeat(1, succeeded));
             checks.on_eviction(1, 2)
         });
-        assert_eq!(results, [Ok(()), Err(MISSED_HEARTBEATS)]);
+        assert_eq!(results, [Ok(()), Err(invariants::STATESTORED_WAITS_FOR_HEARTBEATS)]);
     }
 
     #[test]
@@ -112,6 +118,13 @@ mod tests {
         checks.on_role_update(new);
         let senders = [new, old, Registration { id: 0, ..new }];
         let results = senders.map(|from| checks.on_update_applied(from));
-        assert_eq!(results, [Ok(()), Err(FOLLOWS_ACTIVE), Err(FOLLOWS_ACTIVE)]);
+        assert_eq!(
+            results,
+            [
+                Ok(()),
+                Err(invariants::SUBSCRIBER_FOLLOWS_ACTIVE),
+                Err(invariants::SUBSCRIBER_FOLLOWS_ACTIVE)
+            ]
+        );
     }
 }

@@ -16,6 +16,7 @@ mod files;
 mod gossip;
 mod impalad_catalog;
 mod inserts;
+pub mod invariants;
 pub mod keys;
 mod links;
 mod local_catalog;

@@ -5,6 +5,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Monotonic, SimDuration};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::log::{Entry, EpochEnd};
 use crate::protocol::partition::ReplicaSet;
 use crate::protocol::record::{LogRecord, Offsets};
@@ -14,7 +15,7 @@ pub(crate) fn may_follow(
     own: Option<&Entry<LogRecord>>,
     leaders: Option<&Entry<LogRecord>>,
 ) -> Checked {
-    require("model/kafka-follower-matches-leader", own == leaders)
+    require(invariants::KAFKA_FOLLOWER_MATCHES_LEADER, own == leaders)
 }
 
 /// When a KRaft voter last received anything from each other voter.
@@ -30,13 +31,13 @@ impl QuorumContact {
     /// A leader may serve metadata only while it is in contact with a majority.
     pub(crate) fn may_lead(&self, voters: usize, limit: SimDuration, now: Monotonic) -> Checked {
         let recent = self.0.values().filter(|at| now.since(**at) <= limit).count();
-        require("model/kraft-leader-has-quorum", voters / 2 <= recent)
+        require(invariants::KRAFT_LEADER_HAS_QUORUM, voters / 2 <= recent)
     }
 }
 
 /// With different epochs, the leader or the follower has missed an election.
 pub(crate) const fn may_serve_fetch(own_epoch: u32, followers_epoch: u32) -> Checked {
-    require("model/kafka-leader-serves-its-epoch", own_epoch == followers_epoch)
+    require(invariants::KAFKA_LEADER_SERVES_ITS_EPOCH, own_epoch == followers_epoch)
 }
 
 /// What the followers of a partition have fetched since this replica took over.
@@ -69,17 +70,20 @@ impl Replication {
     }
 
     pub(crate) const fn may_acknowledge(&self, end: usize) -> Checked {
-        require("model/kafka-write-reaches-isr", end <= self.committed)
+        require(invariants::KAFKA_WRITE_REACHES_ISR, end <= self.committed)
     }
 
     /// A consumer must not see a record that the next leader may lack.
     pub(crate) const fn may_serve_read(&self, end: usize) -> Checked {
-        require("model/kafka-reads-are-committed", end <= self.committed)
+        require(invariants::KAFKA_READS_ARE_COMMITTED, end <= self.committed)
     }
 
     /// Any member of the ISR may be elected, so it needs every record that may be committed.
     pub(crate) fn may_expand_isr(&self, offset: usize, high_watermark: usize) -> Checked {
-        require("model/kafka-isr-member-is-caught-up", self.inherited.max(high_watermark) <= offset)
+        require(
+            invariants::KAFKA_ISR_MEMBER_IS_CAUGHT_UP,
+            self.inherited.max(high_watermark) <= offset,
+        )
     }
 }
 
@@ -97,7 +101,7 @@ pub(crate) fn may_return_offsets<'a>(
         offset.is_some_and(|offset| since.iter().any(|commit| commit.contains(offset)))
     };
     require(
-        "model/kafka-offsets-do-not-go-back",
+        invariants::KAFKA_OFFSETS_DO_NOT_GO_BACK,
         since.is_empty() || acknowledged.iter().all(is_current),
     )
 }
@@ -116,7 +120,7 @@ impl LastVote {
     ) -> Checked {
         let last = self.0.replace((epoch, candidate));
         let is_only = last.is_none_or(|last| last.0 < epoch || last == (epoch, candidate));
-        require("model/kraft-vote-is-safe", is_only && own_end <= candidate_end)
+        require(invariants::KRAFT_VOTE_IS_SAFE, is_only && own_end <= candidate_end)
     }
 }
 
@@ -133,7 +137,7 @@ impl VoterLogs {
     /// A log that ends in an earlier epoch can still be overwritten (Raft §5.4.2).
     pub(crate) fn may_commit(&self, epoch: u32, offset: usize, voters: usize) -> Checked {
         let others = self.0.values().filter(|end| EpochEnd { epoch, offset } <= **end).count();
-        require("model/kraft-commit-has-quorum", voters / 2 <= others)
+        require(invariants::KRAFT_COMMIT_HAS_QUORUM, voters / 2 <= others)
     }
 }
 

@@ -12,6 +12,7 @@ mod cluster;
 mod commands;
 mod events;
 pub mod existing_data;
+pub mod invariants;
 pub mod keys;
 mod kraft;
 mod library;

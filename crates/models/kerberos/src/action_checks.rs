@@ -3,6 +3,7 @@
 use hadr_core::engine::{SimDuration, Wall};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::ticket::Ticket;
 
 /// `sent` is the authenticator's timestamp. An old one could be a replay (RFC 4120, section 3.2.3).
@@ -12,7 +13,7 @@ pub(crate) fn may_accept(ticket: Ticket, sent: Wall, now: Wall, skew: SimDuratio
     };
     let is_fresh = !is_late(sent, now) && !is_late(now, sent);
     let is_valid = !is_late(ticket.start, now) && !is_late(now, ticket.end);
-    require("model/kerberos-accepts-valid-tickets", is_fresh && is_valid)
+    require(invariants::KERBEROS_ACCEPTS_VALID_TICKETS, is_fresh && is_valid)
 }
 
 /// The last principal that a KDC has synced.
@@ -26,7 +27,7 @@ impl AdditionCheck {
 
     /// The next `kprop` overwrites a replica's database, and a power loss an unsynced addition.
     pub(crate) fn may_confirm(&self, principal: u64, is_primary: bool) -> Checked {
-        require("model/kdc-addition-is-durable", is_primary && self.0 == Some(principal))
+        require(invariants::KDC_ADDITION_IS_DURABLE, is_primary && self.0 == Some(principal))
     }
 }
 

@@ -6,6 +6,7 @@ mod client;
 mod error;
 mod events;
 pub mod existing_data;
+pub mod invariants;
 mod kdc;
 mod kdc_comm;
 pub mod keys;

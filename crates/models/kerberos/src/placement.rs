@@ -34,8 +34,11 @@ pub fn add_security(
     process: Box<dyn Process>,
     placed: &Placed,
     population: &Population,
+    registry: &Registry,
 ) -> Box<dyn Process> {
-    let Some((policy, krb5, renewer)) = security_of(placed, population) else { return process };
+    let Some((policy, krb5, renewer)) = security_of(placed, population, registry) else {
+        return process;
+    };
     // Building the Metastore has already reported any error.
     let tokens = TokenStore::read(placed, population, tags::TOKEN_STORE).ok().flatten();
     Box::new(Secured::new(process, policy, krb5, renewer, tokens))
@@ -45,8 +48,9 @@ pub fn add_security(
 pub fn realm_of<'a>(
     placed: &Placed,
     population: &'a Population,
+    registry: &Registry,
 ) -> Option<(Vec<&'a Placed>, SimDuration)> {
-    let (policy, krb5, _) = security_of(placed, population)?;
+    let (policy, krb5, _) = security_of(placed, population, registry)?;
     let kdcs = krb5.kdcs.iter().filter_map(|kdc| population.of_process(*kdc));
     policy.uses_kerberos().then(|| (kdcs.collect(), krb5.lifetime))
 }
@@ -68,12 +72,12 @@ fn periodic_peers(placed: &Placed, population: &Population) -> Vec<ProcessId> {
 fn security_of(
     placed: &Placed,
     population: &Population,
+    registry: &Registry,
 ) -> Option<(Policy, Krb5Conf, Option<TokenRenewer>)> {
     let has_kdc = population.of_role(KDC).next().is_some();
     if !has_kdc && !TLS_SERVERS.iter().flat_map(|role| population.of_role(role)).any(serves_tls) {
         return None;
     }
-    let registry = Registry::builtin();
     let family_of =
         |placed: &Placed| registry.role(&placed.built_by).map_or("", |role| role.family);
     if UNSECURED_FAMILIES.contains(&family_of(placed)) {

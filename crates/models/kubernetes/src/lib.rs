@@ -10,6 +10,7 @@ mod controllers;
 mod election;
 mod events;
 mod informer;
+pub mod invariants;
 pub mod keys;
 mod kubectl;
 mod kubelet;

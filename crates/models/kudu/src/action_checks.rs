@@ -7,6 +7,7 @@ use hadr_raft::{
 };
 
 use super::consensus_api::Op;
+use crate::invariants;
 
 #[derive(Clone)]
 pub(super) struct ActionChecks {
@@ -24,11 +25,11 @@ impl ActionChecks {
             me,
             quorums: Quorums::default(),
             voter: VoterChecks::new(
-                "model/kudu-vote-is-safe",
-                "model/kudu-follows-newest-term",
+                invariants::KUDU_VOTE_IS_SAFE,
+                invariants::KUDU_FOLLOWS_NEWEST_TERM,
                 replica,
             ),
-            durability: DurabilityCheck::new("model/kudu-response-is-durable", replica),
+            durability: DurabilityCheck::new(invariants::KUDU_RESPONSE_IS_DURABLE, replica),
             candidate: (me, OpId::NONE),
         }
     }
@@ -106,13 +107,13 @@ impl Quorums {
 
     fn may_lead(&self, term: u64, config: &Config) -> Checked {
         let has_voted = |voter: &Server| self.votes.get(voter) == Some(&term);
-        require("model/kudu-election-has-quorum", is_majority(config, has_voted))
+        require(invariants::KUDU_ELECTION_HAS_QUORUM, is_majority(config, has_voted))
     }
 
     /// A log that ends in an earlier term can still be overwritten (Raft, figure 8).
     fn may_commit(&self, index: u64, term: u64, config: &Config) -> Checked {
         let has_entry = |voter: &Server| self.logged.get(voter) >= Some(&OpId { term, index });
-        require("model/kudu-commit-has-quorum", is_majority(config, has_entry))
+        require(invariants::KUDU_COMMIT_HAS_QUORUM, is_majority(config, has_entry))
     }
 }
 

@@ -17,6 +17,7 @@ pub mod existing_data;
 mod group;
 mod group_reboot;
 mod instances;
+pub mod invariants;
 pub mod jdbc;
 pub mod keys;
 mod masterha;

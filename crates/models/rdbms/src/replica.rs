@@ -22,6 +22,7 @@ use super::postgres::{Postgres, STATUS_INTERVAL};
 use super::server::{APPLIED, APPLY, BINLOG, HEARTBEAT, Node, SOURCE};
 use super::system;
 use crate::action_checks::server::may_stream;
+use crate::invariants;
 
 const FIRST_COPY: Purpose = Purpose::named("database/first-copy");
 const APPLY_WORK: Purpose = Purpose::named("mysqld/apply-work");
@@ -356,7 +357,7 @@ impl Node {
             // Only a primary streams, and it stays one until its process ends.
             let has_primary =
                 self.replica.streamed_on.is_some_and(|conn| ctx.is_peer_running(conn));
-            ctx.invariant("model/patroni-one-primary", !has_primary);
+            ctx.invariant(invariants::PATRONI_ONE_PRIMARY, !has_primary);
         }
         (self.replica.promoted, self.replica.connected) = (true, false);
         self.role_state.is_demoted = false;

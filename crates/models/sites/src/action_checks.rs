@@ -6,6 +6,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::firewall::Rule;
+use crate::invariants;
 
 /// The last response of each server to a firewall rule.
 #[derive(Clone, Debug, Default)]
@@ -32,7 +33,7 @@ impl ClosedServers {
     /// A server that was missed would accept writes that the next steps no longer copy.
     pub(super) fn may_end_fence(&self, servers: &[ProcessId], is_planned: bool) -> Checked {
         let is_fenced = |it| self.closed.contains(it) || !is_planned && self.stopped.contains(it);
-        require("model/site-fence-is-confirmed", servers.iter().all(is_fenced))
+        require(invariants::SITE_FENCE_IS_CONFIRMED, servers.iter().all(is_fenced))
     }
 }
 
@@ -54,7 +55,7 @@ impl CopyPass {
 
     /// The data of a failed job would stay at the site that the applications leave.
     pub(super) const fn may_continue(self) -> Checked {
-        require("model/site-copy-is-complete", self.requested <= self.succeeded)
+        require(invariants::SITE_COPY_IS_COMPLETE, self.requested <= self.succeeded)
     }
 }
 
@@ -72,7 +73,7 @@ impl DatabaseReports {
         let reports = self.0.get(&from).zip(self.0.get(&to));
         let holds =
             reports.is_some_and(|((is_writable, old), (_, new))| !is_writable && old <= new);
-        require("model/site-switchover-loses-nothing", holds)
+        require(invariants::SITE_SWITCHOVER_LOSES_NOTHING, holds)
     }
 }
 
@@ -88,7 +89,7 @@ impl Settlements {
     /// Any fewer arbiters leave a majority that can still renew the old owner's lease.
     pub(super) fn may_take_over(&self, owner: ProcessId, arbiters: usize) -> Checked {
         let confirmed = self.0.values().filter(|settled| **settled == owner).count();
-        require("model/site-lease-moves-with-majority", arbiters / 2 < confirmed)
+        require(invariants::SITE_LEASE_MOVES_WITH_MAJORITY, arbiters / 2 < confirmed)
     }
 }
 
@@ -115,7 +116,7 @@ impl Grants {
     ) -> Checked {
         let valid =
             self.0.iter().filter(|((of, _), sent)| *of == lease && now < sent.after(duration));
-        require("model/site-serves-with-lease", arbiters / 2 < valid.count())
+        require(invariants::SITE_SERVES_WITH_LEASE, arbiters / 2 < valid.count())
     }
 }
 

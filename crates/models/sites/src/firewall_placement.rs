@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Process;
-use hadr_core::model::{Placed, Population};
+use hadr_core::model::{Placed, Population, Registry};
 
 use super::firewall::{ApplicationGroup, Firewall};
 use super::keys;
@@ -44,6 +44,7 @@ pub fn add_firewall(
     server: Box<dyn Process>,
     placed: &Placed,
     population: &Population,
+    _registry: &Registry,
 ) -> Box<dyn Process> {
     let is_entry_point = placed.role == DATANODE
         || SERVICES.iter().any(|it| it.entry_points.contains(&&*placed.role));

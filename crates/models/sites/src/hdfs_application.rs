@@ -6,7 +6,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{ConnEvent, Input, Process, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::restart::{RestartEvent, RestartListener};
-use hadr_core::model::{Placed, Population};
+use hadr_core::model::{Placed, Population, Registry};
 use hadr_core::mutation;
 
 use crate::services::{HDFS, is_long_running};
@@ -64,6 +64,7 @@ pub fn add_address_cache(
     client: Box<dyn Process>,
     placed: &Placed,
     population: &Population,
+    _registry: &Registry,
 ) -> Box<dyn Process> {
     if !HDFS.clients.contains(&&*placed.role)
         || !is_long_running(placed)

@@ -14,6 +14,7 @@ mod firewall_placement;
 mod gslb;
 mod hdfs_application;
 mod impala_operations;
+pub mod invariants;
 pub mod keys;
 mod layout;
 mod lease;

@@ -11,6 +11,7 @@ mod curator;
 mod election;
 mod events;
 mod exchanges;
+pub mod invariants;
 mod job_log;
 mod keys;
 mod nodemanager;

@@ -11,6 +11,7 @@ pub mod client_process;
 pub mod clients;
 pub mod existing_data;
 mod fixes;
+pub mod invariants;
 pub mod keys;
 pub mod options;
 mod packet_size;

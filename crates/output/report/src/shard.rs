@@ -78,7 +78,10 @@ mod tests {
         let (parameters, part) = (json!({ "runs": 15 }), ShardIndex { nth: 2, of: 3 });
         let text = write(&parameters, part, &pieces).unwrap();
         let again = read(text.clone()).unwrap();
-        assert_eq!((again.pieces(), again.asked, again.part), (Ok(pieces), parameters, part));
+        let mut stored = again.pieces::<Vec<Record>>().unwrap();
+        let facts = hadr_runner::sample::facts();
+        stored.iter_mut().flatten().for_each(|record| record.restore_facts(&facts));
+        assert_eq!((stored, again.asked, again.part), (pieces, parameters, part));
         let truncated = read(text[..text.len() - 9].to_string()).unwrap();
         assert!(truncated.pieces::<Vec<Record>>().unwrap_err().starts_with("line 6: "));
         assert!(read("{}".to_string()).unwrap_err().starts_with("line 1: expected"));

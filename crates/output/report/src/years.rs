@@ -4,7 +4,8 @@
 use hadr_campaign::long_horizon::EpisodeRun;
 use hadr_campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
 use hadr_campaign::long_horizon::splitting::DEPTH_MAX;
-use hadr_runner::record::ServiceRecord;
+use hadr_runner::service_facts::ServiceFacts;
+use hadr_scenario::Scenario;
 use hadr_text::{plural, rounded};
 use serde_json::{Value, json};
 
@@ -40,7 +41,12 @@ fn downtime(service: &Service<'_>) -> String {
 }
 
 /// Renders the text report.
-pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Paint) -> String {
+pub fn text(
+    design: &Scenario,
+    estimate: &Estimate<'_>,
+    repeat: Repeat<'_>,
+    paint: Paint,
+) -> String {
     let Estimate { whole, strata } = estimate;
     let section = |title: &str, head: &[&str], rows: Vec<Vec<String>>| {
         let rows = [head.iter().map(ToString::to_string).collect()].into_iter().chain(rows);
@@ -53,7 +59,7 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
             0 => (availability, format!("{low} to {high}")),
             _ => (format!("< {availability}"), format!("below {high}")),
         };
-        let losses = if ServiceRecord::writes_without_audit(service.name) {
+        let losses = if ServiceFacts::of(service.name, &design.facts).writes_without_audit() {
             "not measured".to_owned()
         } else {
             frequency_text(service.losses) + if 0 < service.unaudited { " *" } else { "" }
@@ -67,8 +73,10 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
             frequency_text(service.splits),
         ]
     });
-    let title =
-        format!("Annual availability of {design}, estimated from {} failure episodes", whole.runs);
+    let title = format!(
+        "Annual availability of {}, estimated from {} failure episodes",
+        design.name, whole.runs
+    );
     let head = ["service", "availability", "95% interval", "downtime", "data loss", "split brain"];
     let mut page = section(&title, &head, rows.collect());
 
@@ -105,11 +113,12 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
 }
 
 /// Renders the JSON report, which includes the worst episode of each stratum.
-pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value {
+pub fn json(design: &Scenario, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value {
     let mean = |of: Mean| json!({ "mean": of.value.abs(), "give_or_take": of.give_or_take });
     let service = |service: &Service<'_>| {
         let [lower, availability, upper] = service.available_ppm();
         let lower = if 0 < service.never_back { 0 } else { lower };
+        let facts = ServiceFacts::of(service.name, &design.facts);
         json!({
             "service": service.name,
             "available_ppm": { "mean": availability, "lower": lower, "upper": upper },
@@ -117,7 +126,7 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
                 { "mean": seconds(service.away), "give_or_take": seconds(service.give_or_take) },
             "never_back_runs": service.never_back,
             "losses_a_year": mean(service.losses),
-            "losses_measured": !ServiceRecord::writes_without_audit(service.name),
+            "losses_measured": !facts.writes_without_audit(),
             "unaudited_runs": service.unaudited,
             "split_brains_a_year": mean(service.splits),
             "worst": service.worst.map(|run| {
@@ -140,7 +149,7 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
     });
     json!({
         "schema": "hadr.years/1",
-        "design": design,
+        "design": design.name,
         "year": tally(&estimate.whole),
         "broken": violations.collect::<Vec<_>>(),
         "strata": strata.collect::<Vec<_>>(),

@@ -20,14 +20,14 @@ use std::io::{Cursor, Write};
 use std::sync::LazyLock;
 
 use hadr_check::{CheckReport, Design, Origin};
-use hadr_core::model::Registry;
 use hadr_import::{FolderReader, Inputs, PathImport, import_paths};
 use hadr_integrations::{IMPORTERS, check};
 use hadr_scenario::Vocabulary;
 
 use super::Files;
 
-static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+static VOCABULARY: LazyLock<Vocabulary> =
+    LazyLock::new(|| Vocabulary::of(&hadr_integrations::registry()));
 
 const DEPLOYMENT: &str = include_str!("../../../data/exports/deployment.json");
 const BLUEPRINT: &str = include_str!("../../../data/exports/blueprint.json");

@@ -19,9 +19,9 @@ pub(super) fn services_of(design: &Scenario, alternatives: &[&Scenario]) -> Vec<
     expected.extend(alternatives.iter().flat_map(|other| services(other)));
 
     let is_running = |role| design.topology.processes.iter().any(|process| process.role == role);
-    let idle = rows(|facts| facts.services).filter_map(|system| {
+    let idle = rows(&design.facts, |facts| facts.services).filter_map(|system| {
         let label = system.label.filter(|label| is_running(label.role))?;
-        let is_used = expected.iter().any(|service| system.are_used_by(service));
+        let is_used = expected.iter().any(|service| system.are_used_by(service, &design.facts));
         (!is_used).then_some((label.rank, label.name))
     });
     let names = expected.difference(&tested).copied().chain(by_rank(idle));

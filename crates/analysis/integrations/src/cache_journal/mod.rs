@@ -1,5 +1,6 @@
 //! Ties the edit log in a cache to hadr's commands.
 
+use hadr_scenario::neutral_targets::MetadataStore;
 use hadr_text::StaticPhrase;
 
 use crate::checks::Headcount;
@@ -14,6 +15,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(60, "redis", "cache server")],
     voters: &[Voters::all("redis-sentinel")],
     roles: &[RoleInfo::new("redis", "cache server"), RoleInfo::new("redis-sentinel", "Sentinel")],
+    invariants: &[(170, hadr_research::cache_journal::invariants::ACTIONS)],
+    metadata_stores: &[(
+        20,
+        MetadataStore { leader: "redis-master", majority: "redis-majority", is_journal: false },
+    )],
+    is_hypothetical: true,
     ..Integration::of(hadr_research::cache_journal::system::SYSTEM, COVERAGE)
 };
 

@@ -29,12 +29,11 @@ pub(crate) fn session_expiry(now: &Situation<'_>) -> Option<Consequence> {
 
 #[cfg(test)]
 mod tests {
-    use hadr_core::model::Registry;
     use hadr_scenario::Vocabulary;
 
     #[test]
     fn sessions_name_registered_roles_and_keys() {
-        let registry = Registry::builtin();
+        let registry = crate::registry();
         let vocabulary = Vocabulary::of(&registry);
         for session in crate::rows(|system| system.sessions) {
             let super::Session { holder, server, ensemble, timeout_key: key } = *session;

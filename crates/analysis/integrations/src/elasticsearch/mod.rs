@@ -12,7 +12,10 @@ use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::Scenario;
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Access, Report, View};
 
 use crate::checks::Headcount;
@@ -59,6 +62,10 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     limits: &[(40, rollout::LIMITS)],
     service_owners: &[("es-", "Elasticsearch")],
+    invariants: &[(70, hadr_elasticsearch::invariants::ACTIONS)],
+    backups: &[(60, BackupSystem { name: "elasticsearch", roles: &[ELASTICSEARCH] })],
+    leaders: &[Leader { service_prefix: "es-", selector: "elected-master" }],
+    size_limits: &[SizeLimit { size: "es-shard-bytes", max: 1_000_000_000_000_000 }],
     ..Integration::of(hadr_elasticsearch::system::SYSTEM, COVERAGE)
 };
 
@@ -86,6 +93,7 @@ const COVERAGE: Declaration = Declaration {
 
 const SERVICES: &[Service] = &[
     Service::new("es-search", |view, client| Servers::of(view, client, ELASTICSEARCH).any())
+        .reading()
         .during_failover(needs)
         .using(|view, client| uses(view, ELASTICSEARCH, Access::Single, vec![client]))
         .probed(3, "1s"),

@@ -6,6 +6,9 @@ pub(crate) mod rules;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::leader::Leader;
+use hadr_scenario::neutral_targets::MetadataStore;
 use hadr_status::View;
 
 use crate::causes::{Cause, Harm};
@@ -37,6 +40,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     causes: &[Cause::new(330, "etcd/quorum-in-one-domain", "etcd", Harm::Outage)],
     service_owners: &[("etcd-", "etcd")],
     lower_case_names: &["etcd"],
+    invariants: &[(180, hadr_etcd::invariants::ACTIONS), (300, hadr_etcd::invariants::RESPONSES)],
+    backups: &[(70, BackupSystem { name: "etcd", roles: &["etcd"] })],
+    leaders: &[Leader { service_prefix: "etcd-", selector: "etcd-leader" }],
+    // It ranks last, because it may serve Kubernetes instead.
+    metadata_stores: &[(
+        40,
+        MetadataStore { leader: "etcd-leader", majority: "etcd-majority", is_journal: false },
+    )],
     ..Integration::of(hadr_etcd::system::SYSTEM, COVERAGE)
 };
 
@@ -57,8 +68,8 @@ const COVERAGE: Declaration = Declaration {
 };
 
 const SERVICES: &[Service] = &[
-    Service::new("etcd-read", needs),
-    Service::new("etcd-shared", needs),
+    Service::new("etcd-read", needs).reading(),
+    Service::new("etcd-shared", needs).reading().sharing_log("etcd", &["etcd-write"]),
     Service::new("etcd-write", needs).probed(3, "500ms"),
 ];
 

@@ -8,7 +8,7 @@ use crate::tests::read_scenario;
 
 #[test]
 fn every_system_declares_every_kind_of_fault_once() {
-    let registry = Registry::builtin();
+    let registry = crate::registry();
     for Integration { system, coverage: declared, .. } in INTEGRATIONS {
         for kind in KINDS {
             let family = Family::of(kind).expect(kind);
@@ -22,7 +22,7 @@ fn every_system_declares_every_kind_of_fault_once() {
 }
 
 fn messages(design: &str, set: &str) -> String {
-    let (registry, path) = (Registry::builtin(), format!("builtin/architectures/{design}.toml"));
+    let (registry, path) = (crate::registry(), format!("builtin/architectures/{design}.toml"));
     let scenario = read_scenario(&path, &[set.to_string()], &Vocabulary::of(&registry));
     let scenario = scenario.expect(set);
 

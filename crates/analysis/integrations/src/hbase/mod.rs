@@ -12,7 +12,12 @@ use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::layout::streams::Mirroring;
 use hadr_recovery::stores::{Finder, Group, HDFS, Store};
+use hadr_runner::service_facts::WriteAudit;
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::reader::metastore_store::RowStore;
+use hadr_scenario::warm_up::Activation;
 use hadr_status::{Access, View};
 use hadr_text::StaticPhrase;
 
@@ -91,6 +96,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
     service_owners: &[("hbase-", "HBase")],
+    invariants: &[(60, hadr_hbase::invariants::ACTIONS)],
+    backups: &[(20, BackupSystem { name: "hbase", roles: &["hbase-master"] })],
+    leaders: &[Leader { service_prefix: "hbase-", selector: "active-hbase-master" }],
+    activation: &[Activation::WaitingRole("hbase-master")],
+    row_store: Some(RowStore {
+        system: "hbase",
+        server: "hbase-regionserver",
+        master: "hbase-master",
+        title: "HBase",
+    }),
     ..Integration::of(hadr_hbase::system::SYSTEM, COVERAGE)
 };
 
@@ -145,6 +160,7 @@ const COVERAGE: Declaration = Declaration {
 
 const SERVICES: &[Service] = &[
     Service::new("hbase-read", |view, client| needs(view, client, false))
+        .reading()
         .during_failover(|view, client| needs(view, client, true))
         .using(regions_and_files)
         .probed(2, "1s"),
@@ -153,6 +169,8 @@ const SERVICES: &[Service] = &[
         .using(regions_and_files)
         .probed(3, "1s"),
     Service::new("hbase-shared", |view, client| needs(view, client, false))
+        // A mix of claims has no audit.
+        .audited(WriteAudit::ByClientsOfSomeMixes)
         .during_failover(|view, client| needs(view, client, true))
         .using(regions_and_files),
     Service::new("hbase-admin", |view, client| needs(view, client, true)).probed(1, "2s"),

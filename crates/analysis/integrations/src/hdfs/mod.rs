@@ -23,7 +23,12 @@ use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::forced_start::ForcedCommand;
 use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_scenario::Scenario;
+use hadr_scenario::backup::{BackupSystem, StandbyRole};
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::neutral_targets::MetadataStore;
+use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
+use hadr_scenario::warm_up::{Activation, CopyInterval};
 use hadr_status::{Access, View};
 use hadr_text::{Phrase, StaticPhrase, phrase};
 use petgraph::graph::NodeIndex;
@@ -168,6 +173,45 @@ pub(crate) const INTEGRATION: Integration = Integration {
     limits: &[(20, rollout::LIMITS)],
     service_owners: &[("hdfs-", "HDFS")],
     lower_case_names: &["sshfence"],
+    invariants: &[
+        (20, hadr_hdfs::invariants::JOURNAL_AND_ZKFC_ACTIONS),
+        (40, hadr_hdfs::invariants::NAMENODE_AND_DATANODE_ACTIONS),
+        (220, hadr_hdfs::invariants::STATES),
+        (230, hadr_elector::invariants::STATES),
+        (270, hadr_hdfs::invariants::RESPONSES),
+    ],
+    backups: &[(10, BackupSystem { name: "hdfs", roles: &["namenode"] })],
+    standby_roles: &[(10, StandbyRole("namenode"))],
+    leaders: &[Leader { service_prefix: "hdfs-", selector: "active-namenode" }],
+    metadata_stores: &[(
+        30,
+        MetadataStore { leader: "jn-storing", majority: "jn-majority", is_journal: true },
+    )],
+    size_limits: &[
+        SizeLimit { size: "namespace-inodes", max: 100_000_000_000 },
+        SizeLimit { size: "namespace-blocks", max: 10_000_000_000 },
+    ],
+    setting_limits: &[
+        SettingLimit::new(
+            "dfs.namenode.replication.work.multiplier.per.iteration",
+            i32::MAX as u64,
+        ),
+        SettingLimit::new("hadr.datanode.nodes-per-process", 100_000),
+        SettingLimit::new("hadr.namenode.image-inode-bytes", 1_000_000),
+        SettingLimit::new("dfs.blocksize", 1 << 40).times_size("namespace-blocks", 1 << 62),
+        SettingLimit::new("dfs.block.size", 1 << 40).times_size("namespace-blocks", 1 << 62),
+    ],
+    copy_intervals: &[
+        CopyInterval { role: "distcp", key: "hadr.distcp.interval" },
+        CopyInterval { role: "snapshot-policy", key: "hadr.snapshot-policy.interval" },
+        CopyInterval { role: "fsimage-backup", key: "hadr.fsimage-backup.period" },
+        CopyInterval { role: "fsimage-backup", key: "hadr.fsimage-backup.edits-period" },
+        CopyInterval { role: "secondary-namenode", key: "dfs.namenode.checkpoint.period" },
+    ],
+    activation: &[
+        Activation::Command("haadmin-transition-to-active"),
+        Activation::WaitingRole("router"),
+    ],
     ..Integration::of(hadr_hdfs::system::SYSTEM, COVERAGE)
 };
 
@@ -230,12 +274,14 @@ const COVERAGE: Declaration = Declaration {
 };
 
 const SERVICES: &[Service] = &[
-    Service::new("hdfs-meta-read", reads_namespace).probed(2, "1s"),
+    Service::new("hdfs-meta-read", reads_namespace).reading().probed(2, "1s"),
     Service::new("hdfs-meta-write", writes_namespace).probed(3, "1s"),
     Service::new("hdfs-first-write", writes_namespace),
-    Service::new("hdfs-shared", writes_namespace),
+    Service::new("hdfs-shared", writes_namespace)
+        .reading()
+        .sharing_log("hdfs", &["hdfs-meta-write", "hdfs-write"]),
     Service::new("hdfs-bulk-write", writes_namespace),
-    Service::new("hdfs-read", uses_files).using(blocks),
+    Service::new("hdfs-read", uses_files).reading().using(blocks),
     Service::new("hdfs-write", uses_files).using(blocks).probed(3, "3s"),
     Service::new("hdfs-stream", uses_files).using(blocks).probed(3, "1s"),
 ];

@@ -59,6 +59,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     assumptions: &[(10, assumptions)],
     restarts: rollout::DAEMONS,
     service_owners: &[("hive-", "HiveServer2")],
+    invariants: &[(120, hadr_hiveserver2::invariants::ACTIONS)],
     ..Integration::of(hadr_hiveserver2::system::SYSTEM, COVERAGE)
 };
 
@@ -105,6 +106,7 @@ const FRONTS: &[&str] = &[
 
 const SERVICES: &[Service] = &[
     Service::new("hive-query", |view, client| needs(view, client, false))
+        .reading()
         .using(|view, client| files_of(view, client, "hiveserver2"))
         .probed(3, "3s"),
     Service::new("hive-ddl", |view, client| needs(view, client, true))

@@ -12,6 +12,9 @@ use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::layout::links::{Links, Mode, group};
 use hadr_recovery::stores::{DATABASE, Finder, Group, Link, Store};
+use hadr_scenario::leader::Leader;
+use hadr_scenario::reader::limits::SettingLimit;
+use hadr_scenario::warm_up::{Activation, CopyInterval};
 use hadr_status::{Access, Report, View};
 
 use crate::causes::{Cause, Harm};
@@ -55,6 +58,11 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
     service_owners: &[("hms-", "the Hive Metastore")],
+    invariants: &[(110, hadr_hms::invariants::ACTIONS)],
+    leaders: &[Leader { service_prefix: "hms-", selector: "primary-database" }],
+    setting_limits: &[SettingLimit::new("datanucleus.connectionPool.maxPoolSize", 100_000)],
+    copy_intervals: &[CopyInterval { role: "hive-repl", key: "hadr.hive-repl.interval" }],
+    activation: &[Activation::WaitingRole("metastore")],
     ..Integration::of(hadr_hms::system::SYSTEM, COVERAGE)
 };
 

@@ -10,6 +10,8 @@ use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::stores::{Finder, Group, Store};
+use hadr_scenario::leader::Leader;
+use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Report, View};
 use hadr_text::StaticPhrase;
 
@@ -58,6 +60,9 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     service_owners: &[("sql-", "Impala")],
     lower_case_names: &["impalad", "catalogd", "statestored"],
+    invariants: &[(140, hadr_impala::invariants::ACTIONS), (250, hadr_impala::invariants::STATES)],
+    leaders: &[Leader { service_prefix: "sql-", selector: "active-catalogd" }],
+    size_limits: &[SizeLimit { size: "catalog-tables", max: 1_000_000_000 }],
     ..Integration::of(hadr_impala::system::SYSTEM, COVERAGE)
 };
 
@@ -98,10 +103,13 @@ const COVERAGE: Declaration = Declaration {
 
 const SERVICES: &[Service] = &[
     Service::new("sql-query", needs)
+        .reading()
         .using(|view, client| files_of(view, client, "impalad"))
         .probed(3, "3s"),
-    Service::new("sql-first-query", needs).using(|view, client| files_of(view, client, "impalad")),
-    Service::new("sql-describe", needs),
+    Service::new("sql-first-query", needs)
+        .reading()
+        .using(|view, client| files_of(view, client, "impalad")),
+    Service::new("sql-describe", needs).reading(),
     Service::new("sql-ddl", needs).using(hms::stores).probed(2, "5s"),
     Service::new("sql-insert", needs).using(hms::stores),
 ];

@@ -17,7 +17,10 @@ use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::forced_start::ForcedCommand;
 use hadr_recovery::layout::streams::Mirroring;
 use hadr_recovery::stores::{Finder, Group, Store};
+use hadr_scenario::backup::{BackupSystem, StandbyRole};
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Access, View};
 use hadr_text::StaticPhrase;
 
@@ -104,6 +107,17 @@ pub(crate) const INTEGRATION: Integration = Integration {
     client_keys: rollout::CLIENT_KEYS,
     limits: &[(10, rollout::LIMITS)],
     service_owners: &[("kafka-", "Kafka")],
+    invariants: &[(80, hadr_kafka::invariants::ACTIONS)],
+    backups: &[(30, BackupSystem { name: "kafka", roles: &["kafka-broker"] })],
+    standby_roles: &[(20, StandbyRole("kafka-broker"))],
+    leaders: &[
+        Leader { service_prefix: "kafka-", selector: "kraft-leader" },
+        Leader { service_prefix: "kafka-", selector: "controller-broker" },
+    ],
+    size_limits: &[
+        SizeLimit { size: "kafka-partitions", max: 1_000 },
+        SizeLimit { size: "kafka-idle-partitions", max: 200_000 },
+    ],
     ..Integration::of(hadr_kafka::system::SYSTEM, COVERAGE)
 };
 
@@ -174,6 +188,7 @@ const SERVICES: &[Service] = &[
         // Consumers need the offsets topic too.
         .with_companion("kafka-consume"),
     Service::new("kafka-consume", |view, client| Servers::of(view, client, BROKER).any())
+        .reading()
         .during_failover(needs)
         .using(|view, client| uses(view, BROKER, Access::Subscribed, vec![client]))
         .probed(2, "500ms"),

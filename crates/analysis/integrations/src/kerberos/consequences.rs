@@ -41,7 +41,7 @@ fn drift_ppm(kind: &Kind) -> i64 {
 /// it for another renewal interval.
 pub(crate) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
     let delays = principals(now).into_iter().filter_map(|user| {
-        let (kdcs, lifetime) = realm_of(user, now.population)?;
+        let (kdcs, lifetime) = realm_of(user, now.population, now.registry)?;
         let issues = |kdc: &Placed| {
             let skew = kdc.config.get(keys::CLOCKSKEW);
             now.reaches(user, kdc) && difference(now, [user, kdc], jump_ns) <= skew.as_nanos()
@@ -55,7 +55,7 @@ pub(crate) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
 
 pub(crate) fn drift_beyond_skew(now: &Situation<'_>) -> Option<Consequence> {
     let delays = principals(now).into_iter().filter_map(|user| {
-        let (kdcs, lifetime) = realm_of(user, now.population)?;
+        let (kdcs, lifetime) = realm_of(user, now.population, now.registry)?;
         let kdc = kdcs.into_iter().find(|kdc| now.reaches(user, kdc))?;
         let ppm = Some(difference(now, [user, kdc], drift_ppm)).filter(|ppm| *ppm != 0)?;
         let delay = kdc.config.get(keys::CLOCKSKEW).scaled(1_000_000, ppm);

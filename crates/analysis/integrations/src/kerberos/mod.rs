@@ -12,6 +12,9 @@ use hadr_hdfs::keys::security::AUTHENTICATION;
 use hadr_hms::service_keys::{METASTORE_SASL, SERVER2_AUTHENTICATION};
 use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::Scenario;
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::leader::Leader;
+use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::View;
 use hadr_text::{Phrase, phrase};
 
@@ -45,6 +48,11 @@ pub(crate) const INTEGRATION: Integration = Integration {
     config_files: &[(110, rollout::KRB5_CONF)],
     client_keys: rollout::CLIENT_KEYS,
     service_owners: &[("kerberos-", "Kerberos")],
+    invariants: &[(130, hadr_kerberos::invariants::ACTIONS)],
+    backups: &[(90, BackupSystem { name: "kerberos", roles: &["kdc"] })],
+    leaders: &[Leader { service_prefix: "kerberos-", selector: "primary-kdc" }],
+    copy_intervals: &[CopyInterval { role: "kdc", key: "hadr.kdc.propagation-interval" }],
+    decorators: &[(20, hadr_kerberos::add_security)],
     ..Integration::of(hadr_kerberos::system::SYSTEM, COVERAGE)
 };
 

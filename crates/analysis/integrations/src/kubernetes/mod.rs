@@ -9,6 +9,7 @@ mod simplifications;
 use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::View;
 use hadr_text::StaticPhrase;
@@ -46,6 +47,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
     procedures: procedures::USAGES,
     failures: FAILURES,
     service_owners: &[("kube-", "Kubernetes")],
+    invariants: &[(200, hadr_kubernetes::invariants::ACTIONS)],
+    leaders: &[Leader { service_prefix: "kube-", selector: "leading-controller-manager" }],
     ..Integration::of(hadr_kubernetes::system::SYSTEM, COVERAGE)
 };
 
@@ -84,12 +87,15 @@ const COVERAGE: Declaration = Declaration {
 };
 
 const SERVICES: &[Service] = &[
-    Service::new("kube-api-read", |view, client| needs(view, client, &[])),
-    Service::new("kube-api-shared", |view, client| needs(view, client, &[])),
+    Service::new("kube-api-read", |view, client| needs(view, client, &[])).reading(),
+    Service::new("kube-api-shared", |view, client| needs(view, client, &[]))
+        .reading()
+        .sharing_log("etcd", &["kube-api-write"]),
     Service::new("kube-api-write", |view, client| needs(view, client, &[])).probed(3, "2s"),
     Service::new("kube-job", |view, client| {
         needs(view, client, &["kube-controller-manager", "kube-scheduler"])
     })
+    .writing_to_log("etcd", &["kube-api-write"])
     .probed(1, "3s"),
     Service::new("kube-pod-http", |view, client| Servers::of(view, client, "kube-app").any())
         .probed(2, "1s"),

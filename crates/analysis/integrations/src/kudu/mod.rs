@@ -13,7 +13,12 @@ use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::layout::links::{Links, Mode, group};
 use hadr_recovery::stores::{Finder, Group, Link, Store};
+use hadr_scenario::backup::{BackupSystem, StandbyRole};
+use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
+use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
+use hadr_scenario::reader::metastore_store::RowStore;
+use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::{Access, View};
 use hadr_text::StaticPhrase;
 use petgraph::graph::NodeIndex;
@@ -67,6 +72,19 @@ pub(crate) const INTEGRATION: Integration = Integration {
     procedures: procedures::USAGES,
     failures: FAILURES,
     service_owners: &[("kudu-", "Kudu")],
+    invariants: &[(100, hadr_kudu::invariants::ACTIONS)],
+    backups: &[(40, BackupSystem { name: "kudu", roles: &["kudu-master"] })],
+    standby_roles: &[(30, StandbyRole("kudu-master"))],
+    leaders: &[Leader { service_prefix: "kudu-", selector: "leading-kudu-master" }],
+    size_limits: &[SizeLimit { size: "kudu-tablet-bytes", max: 1_000_000_000_000_000 }],
+    setting_limits: &[SettingLimit::new("leader_failure_max_missed_heartbeat_periods", 1_000_000)],
+    copy_intervals: &[CopyInterval { role: "kudu-backup", key: "hadr.kudu-backup.interval" }],
+    row_store: Some(RowStore {
+        system: "kudu",
+        server: "kudu-tserver",
+        master: "kudu-master",
+        title: "Kudu",
+    }),
     ..Integration::of(hadr_kudu::system::SYSTEM, COVERAGE)
 };
 
@@ -134,6 +152,7 @@ const SERVICES: &[Service] = &[
         .using(|view, client| uses(view, TSERVER, Access::Replicated, vec![client]))
         .probed(3, "1s"),
     Service::new("kudu-shared", needs)
+        .sharing_log("kudu", &["kudu-upsert"])
         .using(|view, client| uses(view, TSERVER, Access::Replicated, vec![client])),
 ];
 

@@ -1,5 +1,7 @@
 //! Ties the PBFT journal to hadr's commands.
 
+use hadr_scenario::neutral_targets::MetadataStore;
+
 use crate::checks::Headcount;
 use crate::fault_coverage::Coverage::Modelled;
 use crate::fault_coverage::Declaration;
@@ -12,6 +14,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(50, "pbft-replica", "PBFT replica")],
     voters: &[Voters { fix: "Run four or seven replicas.", ..Voters::all("pbft-replica") }],
     roles: &[RoleInfo::new("pbft-replica", "PBFT replica")],
+    invariants: &[(160, hadr_research::pbft::invariants::ACTIONS)],
+    metadata_stores: &[(
+        10,
+        MetadataStore { leader: "pbft-primary", majority: "pbft-majority", is_journal: true },
+    )],
+    decorators: &[(10, hadr_research::pbft::add_byzantine_layer)],
+    is_hypothetical: true,
     ..Integration::of(hadr_research::pbft::system::SYSTEM, COVERAGE)
 };
 

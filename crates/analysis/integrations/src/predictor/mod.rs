@@ -8,6 +8,8 @@ use crate::integration::{Exemption, Integration};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     exempt: &[("predictor", Exemption::Background)],
+    invariants: &[(30, hadr_research::predictor::invariants::ACTIONS)],
+    is_hypothetical: true,
     ..Integration::of(hadr_research::predictor::system::SYSTEM, COVERAGE)
 };
 

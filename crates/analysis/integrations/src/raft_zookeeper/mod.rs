@@ -8,6 +8,8 @@ use crate::integration::{Exemption, Integration};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     exempt: &[("zookeeper-raft", Exemption::Substitute)],
+    invariants: &[(150, hadr_research::raft_zookeeper::invariants::ACTIONS)],
+    is_hypothetical: true,
     ..Integration::of(hadr_research::raft_zookeeper::system::SYSTEM, COVERAGE)
 };
 

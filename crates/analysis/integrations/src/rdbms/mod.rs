@@ -14,6 +14,8 @@ use hadr_core::model::Placed;
 use hadr_recovery::facts::Facts;
 use hadr_recovery::forced_start::ForcedCommand;
 use hadr_scenario::Scenario;
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::{Report, View};
 use hadr_text::StaticPhrase;
 use petgraph::graph::NodeIndex;
@@ -79,6 +81,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Cause::new(240, "statements/relay-log-thrown-away", "database", Harm::Loss),
     ],
     breaking_rules: &[("statements/embedded-derby", "hms-ddl")],
+    invariants: &[(90, hadr_rdbms::invariants::ACTIONS), (240, hadr_rdbms::invariants::STATES)],
+    backups: &[(50, BackupSystem { name: "database", roles: &["database", "postgresql"] })],
+    copy_intervals: &[
+        CopyInterval { role: "database", key: "hadr.database.copy-interval" },
+        CopyInterval { role: "database-backup", key: "hadr.database-backup.log-interval" },
+    ],
     ..Integration::of(hadr_rdbms::system::SYSTEM, COVERAGE)
 };
 

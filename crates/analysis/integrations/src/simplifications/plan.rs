@@ -16,7 +16,7 @@ pub(crate) struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     pub(crate) fn of(scenario: &'a Scenario) -> Plan<'a> {
-        Plan { scenario, registry: Registry::builtin() }
+        Plan { scenario, registry: crate::registry() }
     }
 
     pub(crate) fn processes(&self) -> impl Iterator<Item = &'a ProcessSpec> {

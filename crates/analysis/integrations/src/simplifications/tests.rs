@@ -1,4 +1,3 @@
-use hadr_core::model::Registry;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use crate::tests::read_scenario;
@@ -32,7 +31,7 @@ impl Case {
 
     fn scenario(&self) -> Scenario {
         let sets = self.set(&format!("fault=[{}]", self.faults.join(", "))).sets;
-        let vocabulary = Vocabulary::of(&Registry::builtin());
+        let vocabulary = Vocabulary::of(&crate::registry());
         let scenario = read_scenario(&format!("builtin/{}.toml", self.file), &sets, &vocabulary);
         scenario.unwrap_or_else(|error| panic!("{error}"))
     }

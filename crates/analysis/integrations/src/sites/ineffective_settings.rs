@@ -170,7 +170,6 @@ impl Route<'_> {
 
 #[cfg(test)]
 mod tests {
-    use hadr_core::model::Registry;
     use hadr_scenario::Vocabulary;
 
     use crate::tests::read_scenario;
@@ -180,7 +179,7 @@ mod tests {
 
     fn warnings(sets: &[String]) -> String {
         let file = "builtin/architectures/sites/warm-standby.toml";
-        let scenario = read_scenario(file, sets, &Vocabulary::of(&Registry::builtin()));
+        let scenario = read_scenario(file, sets, &Vocabulary::of(&crate::registry()));
         let found = super::warnings(&scenario.unwrap_or_else(|error| panic!("{error}")));
         hadr_text::Phrase::join(found, "\n", "\n").english
     }

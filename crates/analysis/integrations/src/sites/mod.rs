@@ -23,6 +23,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
         ("tie-breaker", Exemption::Tool),
         ("gslb", Exemption::Address),
     ],
+    invariants: &[(210, hadr_sites::invariants::ACTIONS)],
+    decorators: &[
+        (30, hadr_sites::add_address_cache),
+        (40, hadr_sites::add_lease_holder),
+        (50, hadr_sites::add_firewall),
+    ],
     ..Integration::of(hadr_sites::system::SYSTEM, COVERAGE)
 };
 

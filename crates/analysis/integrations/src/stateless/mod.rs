@@ -11,6 +11,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
     audit: Some(hadr_research::stateless::existing_data::audit),
     headcounts: &[Headcount::new(20, "stateless-namenode", "stateless NameNode")],
     exempt: &[("stateless-namenode", Exemption::Substitute)],
+    invariants: &[(190, hadr_research::stateless::invariants::ACTIONS)],
+    is_hypothetical: true,
     ..Integration::of(hadr_research::stateless::system::SYSTEM, COVERAGE)
 };
 

@@ -1,5 +1,7 @@
 //! Ties the benchmarks of the engine to hadr's commands.
 
+use hadr_scenario::reader::limits::SizeLimit;
+
 use crate::fault_coverage::Coverage::Harmless;
 use crate::fault_coverage::Declaration;
 use crate::fault_coverage::Family::{Clock, Dns, FullDisk, Load, LostFiles, SlowDisk};
@@ -15,6 +17,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
         ("quorum-leader", Exemption::Workload),
         ("quorum-writer", Exemption::Workload),
     ],
+    size_limits: &[SizeLimit { size: "phold-events", max: 3_000_000 }],
     ..Integration::of(hadr_workloads::system::SYSTEM, COVERAGE)
 };
 

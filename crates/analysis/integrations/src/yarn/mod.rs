@@ -11,6 +11,10 @@ use hadr_core::history::Role;
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::stores::{Finder, Group, Store};
+use hadr_runner::service_facts::WriteAudit;
+use hadr_scenario::leader::Leader;
+use hadr_scenario::reader::limits::SizeLimit;
+use hadr_scenario::warm_up::Activation;
 use hadr_status::View;
 use hadr_text::StaticPhrase;
 
@@ -66,6 +70,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
     client_keys: rollout::CLIENT_KEYS,
     limits: &[(30, rollout::LIMITS)],
     service_owners: &[("yarn-", "YARN")],
+    invariants: &[(50, hadr_yarn::invariants::ACTIONS), (290, hadr_yarn::invariants::RESPONSES)],
+    leaders: &[Leader { service_prefix: "yarn-", selector: "active-resourcemanager" }],
+    size_limits: &[SizeLimit { size: "yarn-stored-applications", max: 100_000 }],
+    activation: &[
+        Activation::Command("rmadmin-transition-to-active"),
+        Activation::WaitingRole("resourcemanager"),
+    ],
     ..Integration::of(hadr_yarn::system::SYSTEM, COVERAGE)
 };
 
@@ -108,6 +119,8 @@ const SERVICES: &[Service] = &[
         needs(view, client)?;
         Servers::of(view, client, "nodemanager").through(|node| starts_containers(view, node))
     })
+    // Each job's submission is audited as a request of the other service.
+    .audited(WriteAudit::Never { peers: &["yarn-submit"] })
     .probed(1, "10s"),
 ];
 

@@ -11,6 +11,9 @@ mod simplifications;
 use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
+use hadr_scenario::backup::BackupSystem;
+use hadr_scenario::leader::Leader;
+use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::View;
 use hadr_zookeeper::keys::{ORACLE_PATH, RECONFIG_ENABLED};
 
@@ -80,6 +83,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     config_files: &[(60, rollout::ZOO_CFG)],
     restarts: rollout::DAEMONS,
     service_owners: &[("zk-", "ZooKeeper")],
+    invariants: &[
+        (10, hadr_zookeeper::invariants::ACTIONS),
+        (260, hadr_zookeeper::invariants::STATES),
+        (280, hadr_zookeeper::invariants::RESPONSES),
+    ],
+    backups: &[(80, BackupSystem { name: "zookeeper", roles: &["zookeeper"] })],
+    leaders: &[Leader { service_prefix: "zk-", selector: "zk-leader" }],
+    size_limits: &[SizeLimit { size: "zk-commit-log", max: 1_000_000_000 }],
     ..Integration::of(hadr_zookeeper::system::SYSTEM, COVERAGE)
 };
 
@@ -107,9 +118,9 @@ const COVERAGE: Declaration = Declaration {
 
 const SERVICES: &[Service] = &[
     Service::new("zk-write", needs).probed(3, "200ms"),
-    Service::new("zk-read", needs),
-    Service::new("zk-shared", needs),
-    Service::new("zk-session", needs),
+    Service::new("zk-read", needs).reading(),
+    Service::new("zk-shared", needs).reading().sharing_log("zookeeper", &["zk-write"]),
+    Service::new("zk-session", needs).writing_to_log("zookeeper", &["zk-write"]),
 ];
 
 const FAILURES: &[Failure] = &[

@@ -167,7 +167,7 @@ mod tests {
     use crate::tests::read_scenario;
 
     fn warnings_of(file: &str, sets: &[&str]) -> Vec<String> {
-        let registry = Registry::builtin();
+        let registry = crate::registry();
         let sets = Vec::from_iter(sets.iter().map(|set| set.to_string()));
         let path = format!("builtin/{file}.toml");
         let scenario = read_scenario(&path, &sets, &Vocabulary::of(&registry)).unwrap();

@@ -77,7 +77,7 @@ pub fn group(process: &ProcessSpec) -> &str {
 impl<'a> Links<'a> {
     fn of(scenario: &'a Scenario) -> Links<'a> {
         let mut links = Links { scenario, found: Vec::new(), asynchronous_primaries: Vec::new() };
-        by_rank(rows(|facts| facts.links)).for_each(|add| add(&mut links));
+        by_rank(rows(&scenario.facts, |facts| facts.links)).for_each(|add| add(&mut links));
         links
     }
 

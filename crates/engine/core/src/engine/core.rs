@@ -64,7 +64,7 @@ pub struct LifecycleEvent {
 pub struct InvariantViolation {
     pub at: SimTime,
     pub process: ProcessId,
-    /// The invariant's name, without the `model/` prefix.
+    /// The invariant's name, such as `model/zab-commit-in-order`.
     pub name: &'static str,
 }
 

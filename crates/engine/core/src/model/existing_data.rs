@@ -125,15 +125,5 @@ impl<'a> DataAudit<'a> {
     }
 }
 
-/// The audits of the built-in systems. The `hadr` crate supplies them at link time, so that a
-/// custom `System` need not declare one.
-pub struct DataAuditors(pub &'static [fn(&mut DataAudit<'_>)]);
-
-inventory::collect!(DataAuditors);
-
-/// Runs the audit of every system.
-pub fn audit_all(audit: &mut DataAudit<'_>) {
-    for auditor in inventory::iter::<DataAuditors>().flat_map(|auditors| auditors.0) {
-        auditor(audit);
-    }
-}
+/// Adds the stored data of one system to an audit.
+pub type DataAuditor = fn(&mut DataAudit<'_>);

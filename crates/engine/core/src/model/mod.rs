@@ -6,6 +6,7 @@ pub mod build;
 pub mod copy_job;
 pub mod decorator;
 pub mod existing_data;
+mod facts;
 mod hosts;
 pub mod inspection;
 pub mod operations;
@@ -17,6 +18,7 @@ pub mod serving_site;
 
 pub use address::Address;
 pub use build::{Arrival, Build, Load, Names, Placed, Population};
+pub use facts::FactTables;
 pub use inspection::{Inspection, inspect};
 pub use operations::{Operation, Operations};
 pub use registry::{

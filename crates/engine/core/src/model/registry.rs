@@ -3,7 +3,7 @@
 //! Generic code reads these tables instead of matching on system or role names.
 
 use super::build::{Build, Placed, Population};
-use super::hosts;
+use super::{FactTables, hosts};
 use crate::collections::OrdMap;
 use crate::engine::config::{Key, Profile};
 use crate::engine::id::ProcessId;
@@ -343,29 +343,19 @@ pub struct Companion {
 #[derive(Clone)]
 pub struct Registry {
     systems: Vec<System>,
+    facts: FactTables,
     pub(crate) programs: Programs,
 }
 
-/// The list behind [`Registry::builtin`]. The `hadr` crate supplies it at link time, so that this
-/// crate, the runner and the checkers depend on no model.
-pub struct BuiltinSystems(pub &'static [System]);
-
-inventory::collect!(BuiltinSystems);
-
 impl Registry {
-    /// The systems that come with hadr.
-    ///
-    /// # Panics
-    /// If the program does not link the `hadr` crate, which supplies the list.
-    pub fn builtin() -> Registry {
-        let builtin = inventory::iter::<BuiltinSystems>().next();
-        let systems = builtin.expect("the `hadr` crate is linked").0.to_vec();
-        Registry { systems, programs: Programs::new() }
+    /// A registry of some systems, with the facts that their descriptors state.
+    pub const fn new(systems: Vec<System>, facts: FactTables) -> Registry {
+        Registry { systems, facts, programs: Programs::new() }
     }
 
     /// A registry without systems.
-    pub const fn empty() -> Registry {
-        Registry { systems: Vec::new(), programs: Programs::new() }
+    pub fn empty() -> Registry {
+        Registry::new(Vec::new(), FactTables::default())
     }
 
     /// Adds a system.
@@ -378,6 +368,11 @@ impl Registry {
     /// Returns the systems in registration order.
     pub fn systems(&self) -> &[System] {
         &self.systems
+    }
+
+    /// What the built-in systems state beyond their [`System`] values.
+    pub const fn facts(&self) -> &FactTables {
+        &self.facts
     }
 
     pub fn roles(&self) -> impl Iterator<Item = &RoleSpec> {

@@ -4,8 +4,10 @@
 
 pub mod action_check;
 mod bug;
+mod invariant;
 
 pub use bug::{Bug, Difficulty};
+pub use invariant::{Invariant, InvariantKind};
 
 /// Receives a protocol's effects. An [`Outbox`] buffers them; a process can instead execute each
 /// one at once, which avoids copies on the write path. A sink cannot call back into the protocol.

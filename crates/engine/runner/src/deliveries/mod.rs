@@ -10,9 +10,9 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
 use hadr_core::history::{EventName, ResourceName};
-use hadr_core::model::Population;
+use hadr_core::model::{Population, Registry};
 use hadr_measure::evidence::Consumption;
-use hadr_status::delivery::{CONSUMED, COPIED, CopySpec, PASSED, copy_specs, is_of_copy};
+use hadr_status::delivery::{CONSUMED, COPIED, CopyFinder, CopySpec, PASSED, is_of_copy};
 
 use self::consumers::Group;
 use self::ledger::Ledger;
@@ -39,11 +39,16 @@ fn process_of(field: u64) -> ProcessId {
 }
 
 impl Deliveries {
-    pub(super) fn new(warm_up_end: SimTime, population: &Population) -> Deliveries {
+    pub(super) fn new(
+        warm_up_end: SimTime,
+        population: &Population,
+        registry: &Registry,
+    ) -> Deliveries {
+        let finders = registry.facts().rows::<CopyFinder>().iter();
         let ledger = |spec: CopySpec| (spec.process, Ledger::new(spec, warm_up_end));
         Deliveries {
             warm_up_end,
-            copies: copy_specs(population).map(ledger).collect(),
+            copies: finders.flat_map(|find| find(population)).map(ledger).collect(),
             groups: OrdMap::new(),
             routes: OrdMap::new(),
             last_move: None,

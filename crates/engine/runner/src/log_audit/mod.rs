@@ -14,7 +14,7 @@ use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{Action, HistoryEvent, OpId, Outcome, ResourceName, ServiceName};
-use hadr_core::model::Names;
+use hadr_core::model::{FactTables, Names};
 use hadr_measure::Measured;
 use hadr_oracle::Violation;
 use hadr_oracle::service::acked_writes;
@@ -22,25 +22,7 @@ use hadr_scenario::Scenario;
 
 use self::log::{Entry, Log};
 use crate::Session;
-
-/// A service whose writes are audited from a log.
-pub(crate) struct Audited {
-    pub(crate) service: &'static str,
-    /// The system that owns the log.
-    store: &'static str,
-    /// Whether every request writes. Otherwise the history says which ones do.
-    only_writes: bool,
-}
-
-pub(crate) const AUDITED: [Audited; 7] = [
-    Audited { service: "etcd-shared", store: "etcd", only_writes: false },
-    Audited { service: "hdfs-shared", store: "hdfs", only_writes: false },
-    Audited { service: "kube-api-shared", store: "etcd", only_writes: false },
-    Audited { service: "kube-job", store: "etcd", only_writes: true },
-    Audited { service: "kudu-shared", store: "kudu", only_writes: false },
-    Audited { service: "zk-session", store: "zookeeper", only_writes: true },
-    Audited { service: "zk-shared", store: "zookeeper", only_writes: false },
-];
+use crate::service_facts::{AuditedLog, ServiceFacts};
 
 /// An acknowledged write.
 #[derive(Clone, Copy)]
@@ -67,7 +49,8 @@ fn sorted_times<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<SimTime> {
 
 #[derive(Clone)]
 struct Service {
-    spec: &'static Audited,
+    name: &'static str,
+    log: AuditedLog,
     /// In the order of their responses.
     writes: Vec<Write>,
 }
@@ -83,15 +66,17 @@ pub(crate) struct LogAudit {
 
 impl LogAudit {
     /// `None` if no workload needs it.
-    pub(crate) fn of(scenario: &Scenario, names: &Names) -> Option<LogAudit> {
+    pub(crate) fn of(scenario: &Scenario, names: &Names, tables: &FactTables) -> Option<LogAudit> {
         let mut services = OrdMap::new();
         for (id, name) in (0..).map(ServiceName).zip(&names.services) {
             let is_loaded = scenario.loads.iter().any(|load| load.service == *name);
-            if let Some(spec) = AUDITED.iter().find(|spec| is_loaded && spec.service == name) {
-                services.insert(id, Service { spec, writes: Vec::new() });
+            let facts = ServiceFacts::of(name, tables);
+            if is_loaded && let Some(log) = facts.audited_log() {
+                services.insert(id, Service { name: facts.service, log, writes: Vec::new() });
             }
         }
-        let is_store = |owner| services.values().any(|service| service.spec.store == owner);
+
+        let is_store = |owner| services.values().any(|service| service.log.store == owner);
         let logs = names.owners.iter().map(|owner| is_store(*owner).then(Log::default)).collect();
         (!services.is_empty()).then(|| LogAudit { services, logs, in_flight: OrdMap::new() })
     }
@@ -111,7 +96,7 @@ impl LogAudit {
         } else if let HistoryEvent::Invoked { service, op, .. } = *event
             && let Some(service) = self.services.get(&service)
         {
-            self.in_flight.insert(op, (at, service.spec.only_writes));
+            self.in_flight.insert(op, (at, service.log.only_writes));
         } else if let HistoryEvent::Touched { op, action, .. } = *event
             && let Some((_, writes)) = self.in_flight.get_mut(&op)
         {
@@ -133,7 +118,7 @@ impl LogAudit {
 
     fn logs_of(&self, service: &Service, names: &Names) -> Vec<&Log> {
         let logs = self.logs.iter().zip(&names.owners);
-        let own = logs.filter(|(_, owner)| **owner == service.spec.store);
+        let own = logs.filter(|(_, owner)| **owner == service.log.store);
         own.filter_map(|(log, _)| log.as_ref()).collect()
     }
 
@@ -170,7 +155,7 @@ impl Session {
             let mut lost = audit.results(service, &self.names);
             lost.retain(|(_, survives)| !survives);
             let evidence = vec![lost.first()?.0.event];
-            let (name, count) = (service.spec.service, lost.len());
+            let (name, count) = (service.name, lost.len());
             let writes = if count == 1 { "write" } else { "writes" };
             let claim = format!("{name} lost {count} acknowledged {writes}");
             let property = acked_writes::PROPERTY.name;
@@ -183,7 +168,7 @@ impl Session {
     pub(crate) fn possible_losses(&self) -> BTreeMap<String, [SimTime; 2]> {
         let Some(audit) = &self.log_audit else { return BTreeMap::new() };
         let periods = audit.services.values().filter_map(|service| {
-            Some((service.spec.service.to_owned(), audit.possible_loss(service, &self.names)?))
+            Some((service.name.to_owned(), audit.possible_loss(service, &self.names)?))
         });
         periods.collect()
     }

@@ -35,11 +35,6 @@ impl Consequence {
 /// Finds one kind of consequence.
 pub type Rule = fn(&Situation<'_>) -> Option<Consequence>;
 
-/// The rules of the built-in systems. The `hadr` crate supplies them at link time.
-pub struct Rules(pub &'static [Rule]);
-
-inventory::collect!(Rules);
-
 /// The consequences that a run ended too early to see, each with the time by which it would have.
 pub(crate) struct Unseen(Vec<(SimTime, &'static str)>);
 
@@ -74,9 +69,10 @@ impl Session {
         let since = exit.unwrap_or(fault) + notice;
 
         let situation = Situation::of(self);
-        let rules = inventory::iter::<Rules>().flat_map(|rules| rules.0);
+        let rules = self.registry.facts().rows::<Rule>().iter();
         let found = rules.filter_map(|rule| rule(&situation));
-        let mut all = Vec::from_iter(found.map(|one| (since + one.delay, one.what)));
+        let mut all =
+            Vec::from_iter(found.map(|Consequence { delay, what }| (since + delay, what)));
         // The exit may be the consequence itself, after which its rule no longer applies.
         all.extend(exit.map(|_| (since, "clients could notice the exit of a daemon")));
         all.sort_unstable_by(|one, other| other.cmp(one));

@@ -205,6 +205,7 @@ fn entry(scenario: Option<Key>, kind: &str, seed: u64) -> Option<Key> {
 /// Applies what [`simulated_part`] removed. Coverage goals are not stored, so no run has them.
 fn evaluated(record: Record, scenario: &Scenario) -> Record {
     let mut record = Record { scenario: scenario.name.clone(), ..record.without_coverage() };
+    record.restore_facts(&scenario.facts);
     Objectives::by(scenario).apply_to(&mut record);
     record
 }

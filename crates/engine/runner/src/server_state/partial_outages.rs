@@ -58,7 +58,7 @@ impl PartialOutages {
 
     pub(super) fn find(&mut self, view: &SessionView<'_>) -> Shortfalls {
         let mut found = BTreeMap::<_, Vec<_>>::new();
-        let Some(inspector) = inspector() else { return found };
+        let Some(inspector) = inspector(&view.0.registry) else { return found };
 
         let is_running = |process: &ProcessId| view.state(*process) == ProcessState::Running;
         let mut users = BTreeMap::<_, BTreeSet<_>>::new();

@@ -49,7 +49,7 @@ impl Session {
 
     pub(super) fn waits_of(&self, service: &str, shortfalls: &[(Store, Shortfall)]) -> Vec<Wait> {
         let (view, mut waits) = (SessionView(self), Vec::new());
-        let Some(inspector) = inspector() else { return waits };
+        let Some(inspector) = inspector(&self.registry) else { return waits };
         for client in self.population.all() {
             if client.load.as_ref().is_some_and(|load| load.service == service)
                 && view.state(client.process) == ProcessState::Running

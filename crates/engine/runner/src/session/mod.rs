@@ -211,8 +211,8 @@ impl Session {
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
         let site_clients = SiteClients::set_up(&scenario, &population, &registry, &mut world);
         Ok(Session {
-            deliveries: Deliveries::new(zero, &population),
-            log_audit: LogAudit::of(&scenario, &names),
+            deliveries: Deliveries::new(zero, &population, &registry),
+            log_audit: LogAudit::of(&scenario, &names, registry.facts()),
             site_clients: Arc::new(site_clients),
             lease: sparse::awaited_lease(&scenario, &world, model_lease),
             review_at: sparse::start(&scenario, &mut world),
@@ -545,7 +545,8 @@ impl Session {
     fn process_invariants_and_hits(&mut self) {
         for broken in self.world.take_violations() {
             let event = EventId(self.world.events());
-            self.oracle.report_invariant(broken.name, (broken.at, event, broken.process));
+            let action = crate::properties::violating_action(broken.name, &self.registry);
+            self.oracle.report_invariant(broken, event, action);
         }
         for hit in self.world.take_hits() {
             let Session { injector, world, population, registry, claims, .. } = self;

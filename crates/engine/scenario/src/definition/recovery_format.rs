@@ -1,7 +1,6 @@
 //! The schema of the tables that describe disaster recovery.
 
-use super::shape::{Field, Shape};
-use crate::backup::SYSTEMS;
+use super::shape::{Field, Names, Shape};
 
 const NUMBER: Shape = Shape::Amount("a number such as 50 or 2.5");
 
@@ -75,19 +74,10 @@ pub(super) const RECOVERY: &[Field] = &[
     ),
 ];
 
-const SYSTEM_NAMES: [&str; SYSTEMS.len()] = {
-    let (mut names, mut index) = ([""; SYSTEMS.len()], 0);
-    while index < names.len() {
-        names[index] = SYSTEMS[index].0;
-        index += 1;
-    }
-    names
-};
-
 pub(super) const BACKUP: &[Field] = &[
     Field::optional(
         "systems",
-        Shape::List(&Shape::OneOf(&SYSTEM_NAMES)),
+        Shape::List(&Shape::Name(Names::BackupSystem)),
         "the systems whose data it holds; default: all",
     ),
     Field::required(

@@ -6,6 +6,7 @@ use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::network::intercept::ANY_MESSAGE;
 use hadr_core::engine::time::SimDuration;
 
+use crate::backup::BackupSystem;
 use crate::syntax::diagnostic::{SpannedError, shortened};
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
@@ -56,6 +57,8 @@ pub enum Keys {
 /// A category of registered names.
 #[derive(Clone, Copy, Debug)]
 pub enum Names {
+    /// The systems that a backup can hold.
+    BackupSystem,
     Role,
     /// Tracepoints.
     Tracepoint,
@@ -97,6 +100,7 @@ impl Names {
     /// The category's singular name, for messages.
     pub const fn what(self) -> &'static str {
         match self {
+            Names::BackupSystem => "value",
             Names::Role => "role",
             Names::Tracepoint => "tracepoint",
             Names::Note => "event",
@@ -112,6 +116,9 @@ impl Names {
     /// All registered names in the category.
     pub fn of(self, vocabulary: &Vocabulary) -> Vec<&str> {
         match self {
+            Names::BackupSystem => {
+                vocabulary.facts.rows::<BackupSystem>().iter().map(|system| system.name).collect()
+            }
             Names::Role => vocabulary.roles.iter().map(|role| role.name).collect(),
             Names::Tracepoint => vocabulary.marks.iter().map(|mark| mark.name).collect(),
             Names::Note => vocabulary.notes.iter().map(|note| note.name).collect(),
@@ -133,6 +140,7 @@ impl Shape {
         match self {
             Shape::Text(what) | Shape::Amount(what) => (*what).to_string(),
             Shape::OneOf(choices) => format!("one of {}", choices.join(", ")),
+            Shape::Name(Names::BackupSystem) => "the name of a system".to_string(),
             Shape::Name(Names::Note) => "an event".to_string(),
             Shape::Name(names) => format!("a {}", names.what()),
             Shape::Span => "a duration such as \"500ms\" or \"60s\"".to_string(),

@@ -1,8 +1,10 @@
 //! Reads the `[[backup]]` tables.
 
+use hadr_core::model::FactTables;
+
 use super::fields::Fields;
 use super::recovery::{TB, read_amount};
-use crate::backup::{BackupPolicy, SYSTEMS};
+use crate::backup::{BackupPolicy, BackupSystem};
 use crate::model::Topology;
 use crate::syntax::diagnostic::SpannedError;
 
@@ -13,6 +15,7 @@ const BACKUPS_MAX: usize = 1_000;
 pub(super) fn read_backups(
     root: Fields<'_>,
     topology: &Topology,
+    facts: &FactTables,
 ) -> Result<Vec<BackupPolicy>, SpannedError> {
     let nodes = root.items("backup");
     if let Some(node) = nodes.get(BACKUPS_MAX) {
@@ -20,10 +23,14 @@ pub(super) fn read_backups(
         return Err(SpannedError::at(node.place, message).hint("combine those with one schedule"));
     }
 
-    nodes.iter().map(|node| read_backup(Fields(node), topology)).collect()
+    nodes.iter().map(|node| read_backup(Fields(node), topology, facts)).collect()
 }
 
-fn read_backup(fields: Fields<'_>, topology: &Topology) -> Result<BackupPolicy, SpannedError> {
+fn read_backup(
+    fields: Fields<'_>,
+    topology: &Topology,
+    facts: &FactTables,
+) -> Result<BackupPolicy, SpannedError> {
     let place = |name| fields.node(name).unwrap_or(fields.0).place;
     let [interval, retention] =
         ["interval", "retention"].map(|name| fields.duration(name).unwrap_or_default());
@@ -45,7 +52,7 @@ fn read_backup(fields: Fields<'_>, topology: &Topology) -> Result<BackupPolicy, 
     }
 
     Ok(BackupPolicy {
-        systems: read_systems(fields, topology)?,
+        systems: read_systems(fields, topology, facts)?,
         site,
         interval,
         retention,
@@ -58,6 +65,7 @@ fn read_backup(fields: Fields<'_>, topology: &Topology) -> Result<BackupPolicy, 
 fn read_systems(
     fields: Fields<'_>,
     topology: &Topology,
+    facts: &FactTables,
 ) -> Result<Vec<&'static str>, SpannedError> {
     let nodes = fields.items("systems");
     if let Some(list) = fields.node("systems").filter(|_| nodes.is_empty()) {
@@ -65,17 +73,18 @@ fn read_systems(
             .hint("omit it to back up every system"));
     }
 
-    let mut systems = Vec::new();
+    let known = facts.rows::<BackupSystem>();
     for node in nodes {
-        let found = SYSTEMS.into_iter().find(|(system, _)| node.text() == Some(system));
-        let (system, roles) = found.expect("the shape lists the systems");
-        if topology.processes.iter().all(|process| !roles.contains(&&*process.role)) {
-            let message = format!("cannot back up {system}: the topology has no {}", roles[0]);
+        let found = known.iter().find(|system| node.text() == Some(system.name));
+        let system = found.expect("the shape admits only these systems");
+        if system.first_server(topology).is_none() {
+            let BackupSystem { name, roles } = system;
+            let message = format!("cannot back up {name}: the topology has no {}", roles[0]);
             return Err(SpannedError::at(node.place, message).hint("remove it from `systems`"));
         }
-        systems.push(system);
     }
+
     // The order and repeats of the user's list must not affect a result.
-    let known = SYSTEMS.into_iter().map(|(system, _)| system);
-    Ok(known.filter(|system| systems.contains(system)).collect())
+    let is_listed = |name: &&str| nodes.iter().any(|node| node.text() == Some(name));
+    Ok(known.iter().map(|system| system.name).filter(is_listed).collect())
 }

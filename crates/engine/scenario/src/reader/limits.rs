@@ -3,6 +3,7 @@
 use hadr_core::engine::config::parse_bytes;
 use hadr_core::engine::limits::EVENTS_PER_RUN_MAX;
 use hadr_core::engine::time::SimDuration;
+use hadr_core::model::FactTables;
 
 use super::fields::Fields;
 use crate::model::{Arrival, Load, RunTiming};
@@ -10,44 +11,54 @@ use crate::redact::each_setting;
 use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
-/// Each is far above the largest real cluster.
-const SIZES_MAX: [(&str, u64); 10] = [
-    ("namespace-inodes", 100_000_000_000),
-    ("namespace-blocks", 10_000_000_000),
-    ("yarn-stored-applications", 100_000),
-    ("catalog-tables", 1_000_000_000),
-    ("kafka-partitions", 1_000),
-    ("kafka-idle-partitions", 200_000),
-    ("kudu-tablet-bytes", 1_000_000_000_000_000),
-    ("es-shard-bytes", 1_000_000_000_000_000),
-    ("zk-commit-log", 1_000_000_000),
-    ("phold-events", 3_000_000),
-];
-/// Settings that a model multiplies or allocates by.
-const SETTINGS_MAX: [(&str, u64); 5] = [
-    ("dfs.namenode.replication.work.multiplier.per.iteration", i32::MAX as u64),
-    ("hadr.datanode.nodes-per-process", 100_000),
-    ("hadr.namenode.image-inode-bytes", 1_000_000),
-    ("datanucleus.connectionPool.maxPoolSize", 100_000),
-    ("leader_failure_max_missed_heartbeat_periods", 1_000_000),
-];
-const BLOCK_BYTES_MAX: u64 = 1 << 40;
-/// `namespace-blocks` times `dfs.blocksize`.
-const STORED_BYTES_MAX: u64 = 1 << 62;
+/// The largest value of an entry of `[sizes]`. It is far above that of the largest real cluster.
+#[derive(Clone, Copy, Debug)]
+pub struct SizeLimit {
+    pub size: &'static str,
+    pub max: u64,
+}
+
+/// The largest value of a setting that a model multiplies or allocates by.
+#[derive(Clone, Copy, Debug)]
+pub struct SettingLimit {
+    key: &'static str,
+    max: u64,
+    /// Limits the product of the setting and this size.
+    product: Option<SizeLimit>,
+}
+
+impl SettingLimit {
+    pub const fn new(key: &'static str, max: u64) -> SettingLimit {
+        SettingLimit { key, max, product: None }
+    }
+
+    /// Also keeps the product of the setting and a size at or below `max`.
+    #[must_use]
+    pub const fn times_size(self, size: &'static str, max: u64) -> SettingLimit {
+        SettingLimit { product: Some(SizeLimit { size, max }), ..self }
+    }
+
+    fn max_in(&self, root: Fields<'_>) -> u64 {
+        let Some(product) = self.product else { return self.max };
+        let factor = size_node(root, product.size).and_then(whole_number).unwrap_or_default();
+        self.max.min(product.max / factor.max(1))
+    }
+}
+
 /// Requests during the warm-up and one stability window. Each takes up to 1 kB of memory.
 const REQUESTS_MAX: u64 = 20_000_000;
 /// Client threads of all workloads.
 const THREADS_MAX: u64 = 1_000_000;
 
-pub(super) fn check(root: Fields<'_>, loads: &[Load], run: RunTiming) -> Result<(), SpannedError> {
-    for (name, limit) in SIZES_MAX {
-        let Some(node) = root.node("sizes").and_then(|sizes| sizes.get(name)) else { continue };
-        if node.scalar().and_then(|text| text.parse().ok()) > Some(limit) {
-            let message = format!("{name} is too large: the limit is {limit}");
-            return Err(SpannedError::at(node.place, message).hint("use a smaller size"));
-        }
-    }
-    check_settings(root)?;
+pub(super) fn check(
+    root: Fields<'_>,
+    loads: &[Load],
+    run: RunTiming,
+    facts: &FactTables,
+) -> Result<(), SpannedError> {
+    check_sizes(root, facts.rows())?;
+    check_settings(root, facts.rows())?;
+
     let workloads = || loads.iter().zip(root.items("workload"));
     let mut threads = 0;
     for (load, node) in workloads() {
@@ -58,6 +69,7 @@ pub(super) fn check(root: Fields<'_>, loads: &[Load], run: RunTiming) -> Result<
             return Err(SpannedError::at(place, message).hint("lower `clients` or `threads`"));
         }
     }
+
     let starts = root.items("fault").iter().filter_map(|fault| Fields(fault).duration("at"));
     let last_fault = starts.max().unwrap_or_default();
     [(run.stability, REQUESTS_MAX), (last_fault, EVENTS_PER_RUN_MAX)].into_iter().try_for_each(
@@ -65,15 +77,31 @@ pub(super) fn check(root: Fields<'_>, loads: &[Load], run: RunTiming) -> Result<
     )
 }
 
-fn check_settings(root: Fields<'_>) -> Result<(), SpannedError> {
-    let blocks = root.node("sizes").and_then(|sizes| sizes.get("namespace-blocks")?.scalar());
-    let blocks = blocks.and_then(|text| text.parse::<u64>().ok()).unwrap_or_default();
-    let block_bytes = BLOCK_BYTES_MAX.min(STORED_BYTES_MAX / blocks.max(1));
-    let block_limits = [("dfs.blocksize", block_bytes), ("dfs.block.size", block_bytes)];
+fn size_node<'a>(root: Fields<'a>, size: &str) -> Option<&'a Node> {
+    root.node("sizes")?.get(size)
+}
+
+fn whole_number(node: &Node) -> Option<u64> {
+    node.scalar()?.parse().ok()
+}
+
+fn check_sizes(root: Fields<'_>, limits: &[SizeLimit]) -> Result<(), SpannedError> {
+    for &SizeLimit { size, max } in limits {
+        let Some(node) = size_node(root, size) else { continue };
+        if whole_number(node).is_some_and(|value| max < value) {
+            let message = format!("{size} is too large: the limit is {max}");
+            return Err(SpannedError::at(node.place, message).hint("use a smaller size"));
+        }
+    }
+    Ok(())
+}
+
+fn check_settings(root: Fields<'_>, limits: &[SettingLimit]) -> Result<(), SpannedError> {
     let mut result = Ok(());
     each_setting(&mut root.0.clone(), &[], &mut |key, node| {
-        let mut limits = SETTINGS_MAX.into_iter().chain(block_limits);
-        let Some((_, limit)) = limits.find(|(name, _)| *name == key) else { return };
+        let Some(row) = limits.iter().find(|row| row.key == key) else { return };
+        let limit = row.max_in(root);
+
         let text = node.scalar().unwrap_or_default();
         if parse_bytes(&text).is_ok_and(|value| limit < value)
             || text.trim().parse::<f64>().is_ok_and(|value| (limit as f64) < value)

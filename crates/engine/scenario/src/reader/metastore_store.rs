@@ -1,5 +1,7 @@
 //! Reads where the Metastore keeps its rows, and rejects what that store cannot do.
 
+use hadr_core::model::FactTables;
+
 use super::fields::Fields;
 use crate::model::{ProcessSpec, Scenario, Topology};
 use crate::syntax::diagnostic::SpannedError;
@@ -13,29 +15,19 @@ const DATABASE: &str = "database";
 
 /// A system that replaces the Metastore's relational database.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct RowStore {
     /// The system's name, which is also the value of the key.
     pub system: &'static str,
     /// The role that serves the rows.
     pub server: &'static str,
-    master: &'static str,
-    title: &'static str,
+    pub master: &'static str,
+    /// The system's name in messages.
+    pub title: &'static str,
 }
 
-const STORES: [RowStore; 2] = [
-    RowStore { system: "kudu", server: "kudu-tserver", master: "kudu-master", title: "Kudu" },
-    RowStore {
-        system: "hbase",
-        server: "hbase-regionserver",
-        master: "hbase-master",
-        title: "HBase",
-    },
-];
-
 impl RowStore {
-    fn named(name: &str) -> Option<RowStore> {
-        STORES.into_iter().find(|store| store.system == name)
+    fn named(name: &str, facts: &FactTables) -> Option<RowStore> {
+        facts.rows::<RowStore>().iter().copied().find(|store| store.system == name)
     }
 
     /// The role that serves a service whose registered requirement is `needs`.
@@ -47,7 +39,7 @@ impl RowStore {
 impl Scenario {
     /// Returns `None` if the Metastore uses a relational database.
     pub fn metastore_store(&self) -> Option<RowStore> {
-        RowStore::named(self.settings.families.get(SECTION)?.keys.get(KEY)?)
+        RowStore::named(self.settings.families.get(SECTION)?.keys.get(KEY)?, &self.facts)
     }
 }
 
@@ -56,26 +48,35 @@ fn has_role(topology: &Topology, role: &str) -> bool {
 }
 
 /// Suggests a store of the topology in place of the missing role `needs`.
-pub(super) fn suggest_store(error: SpannedError, needs: &str, topology: &Topology) -> SpannedError {
-    match STORES.iter().find(|store| needs == DATABASE && has_role(topology, store.server)) {
+pub(super) fn suggest_store(
+    error: SpannedError,
+    needs: &str,
+    topology: &Topology,
+    facts: &FactTables,
+) -> SpannedError {
+    let mut stores = facts.rows::<RowStore>().iter();
+    match stores.find(|store| needs == DATABASE && has_role(topology, store.server)) {
         Some(store) => error.hint(format!("or set {KEY} = \"{}\" in [config.hive]", store.system)),
         None => error,
     }
 }
 
 /// Whether `name` is no store, in a topology that offers no choice of store anyway.
-pub(super) fn is_meaningless(name: &str, processes: &[ProcessSpec]) -> bool {
-    let is_server = |process: &ProcessSpec| STORES.iter().any(|it| it.server == process.role);
-    name != DATABASE && RowStore::named(name).is_none() && !processes.iter().any(is_server)
+pub(super) fn is_meaningless(name: &str, processes: &[ProcessSpec], facts: &FactTables) -> bool {
+    let stores = facts.rows::<RowStore>();
+    let is_server = |process: &ProcessSpec| stores.iter().any(|store| store.server == process.role);
+    name != DATABASE && RowStore::named(name, facts).is_none() && !processes.iter().any(is_server)
 }
 
 pub(super) fn read_store(
     root: &Node,
     topology: &Topology,
+    facts: &FactTables,
 ) -> Result<Option<RowStore>, SpannedError> {
     // `read_settings` reports the other values.
-    let counts =
-        |node: &&Node| !is_meaningless(&node.scalar().unwrap_or_default(), &topology.processes);
+    let counts = |node: &&Node| {
+        !is_meaningless(&node.scalar().unwrap_or_default(), &topology.processes, facts)
+    };
     if let Some(node) = overrides(root, KEY).find(counts) {
         let error = SpannedError::at(node.place, format!("{KEY} applies to all Metastores"));
         return Err(error.hint("set it in [config.hive]"));
@@ -85,11 +86,12 @@ pub(super) fn read_store(
     if name == DATABASE {
         return Ok(None);
     }
-    let known = STORES.iter().map(|store| store.system).chain([DATABASE]);
+
+    let known = facts.rows::<RowStore>().iter().map(|store| store.system).chain([DATABASE]);
     let unknown = || SpannedError::unknown(node.place, "Metastore store", &name, known);
-    let store = RowStore::named(&name).ok_or_else(unknown)?;
+    let store = RowStore::named(&name, facts).ok_or_else(unknown)?;
     let title = store.title;
-    if let Some(role) = [store.master, store.server].iter().find(|it| !has_role(topology, it)) {
+    if let Some(role) = [store.master, store.server].iter().find(|role| !has_role(topology, role)) {
         let message = format!("a Metastore on {title} needs the role {role}");
         return Err(SpannedError::at(node.place, message).hint("add it to the topology"));
     }

@@ -5,7 +5,7 @@ pub mod bounds;
 pub(super) mod fault_kinds;
 pub(super) mod fields;
 mod first_leader;
-mod limits;
+pub mod limits;
 pub mod metastore_store;
 pub(super) mod plan;
 pub mod raw_settings;

@@ -122,7 +122,7 @@ pub(super) fn read_root(
     let mut builder = TopologyBuilder::new(root, vocabulary)?;
     let run = read_run(fields.table("run"))?;
     let loads = read_loads(fields, run.warm_up, vocabulary, &mut builder)?;
-    super::limits::check(fields, &loads, run)?;
+    super::limits::check(fields, &loads, run, &vocabulary.facts)?;
     let mut topology = builder.finish()?;
     if topology.processes.is_empty() {
         let place = fields.node("topology").map_or(root.place, |node| node.place);
@@ -152,8 +152,8 @@ pub(super) fn read_root(
         settings,
         sizes: read_sizes(fields, vocabulary),
         data: read_data(fields)?,
-        stated_recovery: read_recovery(fields, &topology)?,
-        backups: read_backups(fields, &topology)?,
+        stated_recovery: read_recovery(fields, &topology, &vocabulary.facts)?,
+        backups: read_backups(fields, &topology, &vocabulary.facts)?,
         is_sparse: false,
         is_quiet: false,
         loads,
@@ -164,6 +164,7 @@ pub(super) fn read_root(
         first_leaders: read_first_leaders(fields, &topology, vocabulary)?,
         injected_bugs: bugs.collect(),
         finding: fields.table("finding").map(read_finding),
+        facts: vocabulary.facts.clone(),
         topology,
     };
     scenario.run.warm_up = crate::warm_up::needed(&scenario, vocabulary);
@@ -325,7 +326,7 @@ fn check_loads(
     topology: &Topology,
     vocabulary: &Vocabulary,
 ) -> Result<(), SpannedError> {
-    let store = read_store(fields.0, topology)?;
+    let store = read_store(fields.0, topology, &vocabulary.facts)?;
     for (load, node) in loads.iter().zip(fields.items("workload")) {
         let service = vocabulary.service(&load.service).expect("the shape checks services");
         let needs = RowStore::needed_role(store, service.needs);
@@ -335,7 +336,12 @@ fn check_loads(
                 "service {} needs the role {}; add it to the topology",
                 service.name, service.needs
             );
-            return Err(suggest_store(SpannedError::at(place, message), needs, topology));
+            return Err(suggest_store(
+                SpannedError::at(place, message),
+                needs,
+                topology,
+                &vocabulary.facts,
+            ));
         }
         let groups = || topology.processes.iter().filter(|process| process.load.is_none());
         let groups = || groups().filter_map(|process| process.group.as_deref());

@@ -1,6 +1,9 @@
 //! Reads the `[data]` and `[recovery]` tables.
 
+use hadr_core::model::FactTables;
+
 use super::fields::Fields;
+use crate::backup::StandbyRole;
 use crate::model::{ProcessSpec, Topology};
 use crate::recovery::{ColdStandby, DataVolumes, StatedRecovery};
 use crate::syntax::diagnostic::{SpannedError, shortened};
@@ -31,9 +34,11 @@ pub(super) fn read_data(root: Fields<'_>) -> Result<DataVolumes, SpannedError> {
 pub(super) fn read_recovery(
     root: Fields<'_>,
     topology: &Topology,
+    facts: &FactTables,
 ) -> Result<StatedRecovery, SpannedError> {
     let Some(recovery) = root.table("recovery") else { return Ok(StatedRecovery::default()) };
-    let site = recovery.node("cold_standby").map(|node| cold_site(node, topology)).transpose()?;
+    let site =
+        recovery.node("cold_standby").map(|node| cold_site(node, topology, facts)).transpose()?;
     let object_storage = recovery.text("backup_storage").is_none_or(|storage| storage == "object");
     Ok(StatedRecovery {
         restart_process: recovery.duration("restart_process"),
@@ -73,13 +78,17 @@ fn millionths(text: &str, least: f64, most: f64) -> Option<u64> {
 
 /// `true` selects the site of the second cluster, so that a file can include a design and rename
 /// its sites.
-fn cold_site(node: &Node, topology: &Topology) -> Result<Option<usize>, SpannedError> {
+fn cold_site(
+    node: &Node,
+    topology: &Topology,
+    facts: &FactTables,
+) -> Result<Option<usize>, SpannedError> {
     let site_of = |process: &ProcessSpec| topology.racks[topology.hosts[process.host].rack].site;
     let names = || topology.sites.iter().map(|site| site.name.as_str());
     match node.scalar().unwrap_or_default().as_str() {
         "false" | "none" => Ok(None),
-        "true" => Ok(["namenode", "kafka-broker", "kudu-master"].into_iter().find_map(|role| {
-            let mut servers = topology.processes.iter().filter(|one| one.role == role);
+        "true" => Ok(facts.rows::<StandbyRole>().iter().find_map(|&StandbyRole(role)| {
+            let mut servers = topology.processes.iter().filter(|process| process.role == role);
             let first = servers.next()?;
             let others = servers.filter(|other| other.group != first.group);
             others.map(site_of).find(|site| *site != site_of(first))

@@ -206,7 +206,13 @@ impl Reader<'_> {
             "hadr.client.znode-bytes" if parse_bytes(text).is_ok_and(|bytes| 1 << 29 < bytes) => {
                 "at most 512m"
             }
-            metastore_store::KEY if metastore_store::is_meaningless(text, self.processes) => {
+            metastore_store::KEY
+                if metastore_store::is_meaningless(
+                    text,
+                    self.processes,
+                    &self.vocabulary.facts,
+                ) =>
+            {
                 "database, kudu or hbase"
             }
             _ => return Ok(()),

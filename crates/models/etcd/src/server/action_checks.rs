@@ -5,6 +5,7 @@ use hadr_raft::ticked::{Message, Output};
 use hadr_raft::{DurabilityCheck, OpId, Replica, Response, Server, VoterChecks};
 
 use super::wal::Proposal;
+use crate::invariants;
 
 #[derive(Clone)]
 pub(super) struct PeerChecks {
@@ -20,11 +21,11 @@ impl PeerChecks {
         PeerChecks {
             me,
             voter: VoterChecks::new(
-                "model/etcd-vote-is-safe",
-                "model/etcd-follows-newest-term",
+                invariants::ETCD_VOTE_IS_SAFE,
+                invariants::ETCD_FOLLOWS_NEWEST_TERM,
                 replica,
             ),
-            durability: DurabilityCheck::new("model/etcd-response-is-durable", replica),
+            durability: DurabilityCheck::new(invariants::ETCD_RESPONSE_IS_DURABLE, replica),
             candidate_last: OpId::NONE,
         }
     }
@@ -65,7 +66,7 @@ impl PeerChecks {
 
 /// A linearizable read must reflect the index that the leader has confirmed for it.
 pub(super) fn may_serve_read(read_index: Option<u64>, applied: u64) -> Checked {
-    require("model/etcd-read-waits-for-index", read_index.is_some_and(|index| index <= applied))
+    require(invariants::ETCD_READ_WAITS_FOR_INDEX, read_index.is_some_and(|index| index <= applied))
 }
 
 #[cfg(test)]

@@ -17,6 +17,7 @@ use super::requests::Requests;
 use super::wal::{self, Proposal, WAL, WalRecord};
 use super::{LINK_HEARTBEAT, Options, READ_RETRY, REDIAL, REQUEST_TIMEOUT, SYNC, TICK};
 use crate::api::{Caller, Error, Etcd, Service, is_disconnect};
+use crate::invariants;
 use crate::system::{ELECTED, LEADS, LOST_LEADER, STEPPED_DOWN, record};
 
 const ELECTION_TIMEOUT: Purpose = Purpose::named("etcd/election-timeout");
@@ -69,8 +70,8 @@ impl Member {
             leader_changes: 0,
             peers,
             checks: ActionChecks::new(
-                "model/etcd-election-has-quorum",
-                "model/etcd-commit-has-quorum",
+                invariants::ETCD_ELECTION_HAS_QUORUM,
+                invariants::ETCD_COMMIT_HAS_QUORUM,
             ),
             syncing: None,
             is_tick_due: false,

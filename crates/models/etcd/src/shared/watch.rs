@@ -4,9 +4,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::api::{Key, KeyValue};
-
-const ORDERED: &str = "model/etcd-watch-is-ordered";
-const RELIABLE: &str = "model/etcd-watch-is-reliable";
+use crate::invariants;
 
 #[derive(Clone, Default)]
 pub(super) struct WatchCheck {
@@ -31,7 +29,7 @@ impl WatchCheck {
     /// The shared keys are written one at a time, so each event has a revision of its own.
     pub(super) fn on_events(&mut self, events: &[KeyValue]) -> Checked {
         for event in events {
-            require(ORDERED, self.revision < event.mod_revision)?;
+            require(invariants::ETCD_WATCH_IS_ORDERED, self.revision < event.mod_revision)?;
             self.revision = event.mod_revision;
             self.delivered.insert(event.key, event.mod_revision);
         }
@@ -44,7 +42,7 @@ impl WatchCheck {
         let is_delivered = |(revision, key): (u64, Key)| {
             self.delivered.get(&key).is_some_and(|delivered| revision <= *delivered)
         };
-        require(RELIABLE, passed.into_iter().all(is_delivered))
+        require(invariants::ETCD_WATCH_IS_RELIABLE, passed.into_iter().all(is_delivered))
     }
 }
 
@@ -64,9 +62,9 @@ mod tests {
     fn watch_may_lag_but_not_repeat_or_skip() {
         let mut check = WatchCheck::default();
         assert_eq!(check.on_written(key(1), 5), Ok(()));
-        assert_eq!(check.clone().on_events(&event(2, 6)), Err(RELIABLE));
+        assert_eq!(check.clone().on_events(&event(2, 6)), Err(invariants::ETCD_WATCH_IS_RELIABLE));
         assert_eq!(check.on_events(&event(1, 6)), Ok(()));
-        assert_eq!(check.clone().on_events(&event(1, 6)), Err(ORDERED));
-        assert_eq!(check.on_written(key(2), 4), Err(RELIABLE));
+        assert_eq!(check.clone().on_events(&event(1, 6)), Err(invariants::ETCD_WATCH_IS_ORDERED));
+        assert_eq!(check.on_written(key(2), 4), Err(invariants::ETCD_WATCH_IS_RELIABLE));
     }
 }

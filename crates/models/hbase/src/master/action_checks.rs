@@ -3,6 +3,7 @@
 use hadr_core::collections::OrdSet;
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::names::{Phase, RegionState, ServerName};
 
 #[derive(Clone, Default)]
@@ -19,11 +20,11 @@ impl AssignmentCheck {
         let is_expired = self.expired.contains(&new.server);
         match new.phase {
             Phase::Opening | Phase::Open => {
-                require("model/hbase-no-region-on-dead-server", !is_expired)
+                require(invariants::HBASE_NO_REGION_ON_DEAD_SERVER, !is_expired)
             }
             Phase::Closed => {
                 let is_released = matches!(old.phase, Phase::Closing | Phase::Closed);
-                require("model/hbase-one-server-per-region", is_released || is_expired)
+                require(invariants::HBASE_ONE_SERVER_PER_REGION, is_released || is_expired)
             }
             Phase::Closing => Ok(()),
         }
@@ -44,7 +45,7 @@ impl SplitCheck {
     /// A region that opened before the split would lack its unflushed edits.
     pub(super) fn may_end_split(&mut self, has_unsplit_files: bool) -> Checked {
         let has_listed = std::mem::take(&mut self.has_listed);
-        require("model/hbase-splits-before-assignment", has_listed && !has_unsplit_files)
+        require(invariants::HBASE_SPLITS_BEFORE_ASSIGNMENT, has_listed && !has_unsplit_files)
     }
 }
 

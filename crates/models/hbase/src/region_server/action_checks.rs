@@ -3,6 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::names::RegionId;
 
 /// The version of the latest procedure that the server has run for each region.
@@ -14,7 +15,7 @@ impl ProcedureCheck {
     pub(super) fn may_run(&mut self, region: RegionId, version: u64) -> Checked {
         let latest = self.0.entry(region).or_default();
         *latest = version.max(*latest);
-        require("model/hbase-runs-procedures-in-order", *latest == version)
+        require(invariants::HBASE_RUNS_PROCEDURES_IN_ORDER, *latest == version)
     }
 }
 

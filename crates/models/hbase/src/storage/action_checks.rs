@@ -4,6 +4,7 @@ use hadr_core::protocol::action_check::{Checked, require};
 use hadr_hdfs::api::client_namenode::FilePath;
 
 use super::paths;
+use crate::invariants;
 use crate::names::ServerName;
 
 #[derive(Clone, Default)]
@@ -20,7 +21,7 @@ impl FencingCheck {
     /// The rename keeps the writer from creating files, and lease recovery from extending this one.
     pub(super) fn may_split(&self, wal: FilePath) -> Checked {
         let is_renamed = wal.directory == paths::splitting(ServerName::decode(wal.directory));
-        require("model/hbase-fences-before-split", is_renamed && self.recovered == Some(wal))
+        require(invariants::HBASE_FENCES_BEFORE_SPLIT, is_renamed && self.recovered == Some(wal))
     }
 }
 

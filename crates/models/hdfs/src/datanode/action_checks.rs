@@ -5,10 +5,7 @@ use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::api::data_transfer::BlockId;
 use crate::api::datanode_protocol::Event;
-
-const OBEYS_ACTIVE: &str = "model/datanode-obeys-newest-active";
-const DELETES_NAMED: &str = "model/datanode-deletes-named-replicas";
-const REPORTS_REPLICAS: &str = "model/datanode-reports-new-replicas";
+use crate::invariants;
 
 /// What a DataNode did in response to one command.
 #[derive(Clone, Copy)]
@@ -49,8 +46,11 @@ impl ActionChecks {
     }
 
     pub(super) fn on_command(&self, effect: CommandEffect) -> Checked {
-        require(OBEYS_ACTIVE, self.may_command || !effect.started_work && effect.deleted == 0)?;
-        require(DELETES_NAMED, effect.deleted <= effect.named)
+        require(
+            invariants::DATANODE_OBEYS_NEWEST_ACTIVE,
+            self.may_command || !effect.started_work && effect.deleted == 0,
+        )?;
+        require(invariants::DATANODE_DELETES_NAMED_REPLICAS, effect.deleted <= effect.named)
     }
 
     pub(super) fn on_replica_received(&mut self, block: BlockId) {
@@ -68,7 +68,7 @@ impl ActionChecks {
 
     /// Checks that no report was dropped, given the number of blocks with a queued one.
     pub(super) fn check_queue(&self, to: usize, queued: usize) -> Checked {
-        require(REPORTS_REPLICAS, self.unreported[to].len() <= queued)
+        require(invariants::DATANODE_REPORTS_NEW_REPLICAS, self.unreported[to].len() <= queued)
     }
 }
 
@@ -84,8 +84,11 @@ mod tests {
             checks.on_command(CommandEffect { started_work: false, deleted: 1, named })
         };
         assert_eq!([delete(0, (true, 5), 1), delete(1, (true, 9), 1)], [Ok(()); 2]);
-        assert_eq!([delete(0, (true, 6), 1), delete(1, (false, 9), 1)], [Err(OBEYS_ACTIVE); 2]);
-        assert_eq!(delete(1, (true, 12), 0), Err(DELETES_NAMED));
+        assert_eq!(
+            [delete(0, (true, 6), 1), delete(1, (false, 9), 1)],
+            [Err(invariants::DATANODE_OBEYS_NEWEST_ACTIVE); 2]
+        );
+        assert_eq!(delete(1, (true, 12), 0), Err(invariants::DATANODE_DELETES_NAMED_REPLICAS));
     }
 
     #[test]
@@ -94,6 +97,6 @@ mod tests {
         checks.on_replica_received(event.copy().block);
         checks.on_reported(0, &[event]);
         assert_eq!([checks.check_queue(0, 0), checks.check_queue(1, 1)], [Ok(()); 2]);
-        assert_eq!(checks.check_queue(1, 0), Err(REPORTS_REPLICAS));
+        assert_eq!(checks.check_queue(1, 0), Err(invariants::DATANODE_REPORTS_NEW_REPLICAS));
     }
 }

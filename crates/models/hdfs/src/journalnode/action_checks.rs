@@ -3,12 +3,9 @@
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::qjm::journal::{Accepted, Effect, Input, Stored};
 use crate::protocol::qjm::{Answer, Call, Epoch, TxId};
-
-const PROMISED_EPOCH: &str = "model/qjm-obeys-promised-epoch";
-const KEEPS_DECISION: &str = "model/qjm-keeps-recovery-decision";
-const PURGES_OLD: &str = "model/qjm-purges-only-old-edits";
 
 /// The call in progress, with the first txid of its segment or the first txid to keep.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -107,21 +104,30 @@ impl ActionChecks {
                 self.writing = Some(Write::Download(segment.start, epoch));
             }
             Effect::Append { .. } | Effect::Create(_) => {
-                require(PROMISED_EPOCH, self.caller == Some(self.writer))?;
+                require(invariants::QJM_OBEYS_PROMISED_EPOCH, self.caller == Some(self.writer))?;
             }
             Effect::TakeDownload { start, epoch } => {
                 self.downloads.remove(&(start, epoch));
-                require(KEEPS_DECISION, self.decisions.get(&start) == Some(&epoch))?;
+                require(
+                    invariants::QJM_KEEPS_RECOVERY_DECISION,
+                    self.decisions.get(&start) == Some(&epoch),
+                )?;
             }
             Effect::ForgetAccepted(start) => {
                 self.decisions.remove(&start);
                 let superseding = [Request::Start(start), Request::Finalize(start)];
-                require(KEEPS_DECISION, superseding.contains(&self.request) || self.purges(start))?;
+                require(
+                    invariants::QJM_KEEPS_RECOVERY_DECISION,
+                    superseding.contains(&self.request) || self.purges(start),
+                )?;
             }
             Effect::Purge(ref file) => {
                 // Upstream does not read a file in progress to find its end.
                 let last = file.last().filter(|_| !file.in_progress).unwrap_or(file.start);
-                require(PURGES_OLD, file.edits == 0 || self.purges(last))?;
+                require(
+                    invariants::QJM_PURGES_ONLY_OLD_EDITS,
+                    file.edits == 0 || self.purges(last),
+                )?;
             }
             Effect::Answer(Ok(ref response)) => self.check_success(response)?,
             _ => {}
@@ -134,9 +140,14 @@ impl ActionChecks {
     }
 
     fn check_success<E>(&self, response: &Answer<E>) -> Checked {
-        require(PROMISED_EPOCH, self.caller.is_none_or(|epoch| epoch == self.promised))?;
+        require(
+            invariants::QJM_OBEYS_PROMISED_EPOCH,
+            self.caller.is_none_or(|epoch| epoch == self.promised),
+        )?;
         let (start, reported) = match (self.request, response) {
-            (Request::NewEpoch { is_newer }, _) => return require(PROMISED_EPOCH, is_newer),
+            (Request::NewEpoch { is_newer }, _) => {
+                return require(invariants::QJM_OBEYS_PROMISED_EPOCH, is_newer);
+            }
             (Request::Accept(start), _) => (start, self.caller),
             (Request::Prepare(start), Answer::Prepared(prepared))
                 if prepared.segment.is_none_or(|segment| segment.in_progress) =>
@@ -146,7 +157,10 @@ impl ActionChecks {
             _ => return Ok(()),
         };
         let is_installed = reported.is_none_or(|epoch| !self.downloads.contains(&(start, epoch)));
-        require(KEEPS_DECISION, reported == self.decisions.get(&start).copied() && is_installed)
+        require(
+            invariants::QJM_KEEPS_RECOVERY_DECISION,
+            reported == self.decisions.get(&start).copied() && is_installed,
+        )
     }
 }
 
@@ -177,7 +191,14 @@ mod tests {
             let info = RequestInfo { epoch: Epoch(epoch), ..INFO };
             serving(Call::Heartbeat { info }).on_effect::<()>(&Effect::Answer(Ok(Answer::Done)))
         });
-        assert_eq!(results, [Err(PROMISED_EPOCH), Ok(()), Err(PROMISED_EPOCH)]);
+        assert_eq!(
+            results,
+            [
+                Err(invariants::QJM_OBEYS_PROMISED_EPOCH),
+                Ok(()),
+                Err(invariants::QJM_OBEYS_PROMISED_EPOCH)
+            ]
+        );
     }
 
     #[test]
@@ -191,7 +212,15 @@ mod tests {
         let install = Effect::TakeDownload { start: SEGMENT.start, epoch: Epoch(2) };
         let effects = [respond(Some(Epoch(2))), install, respond(None), respond(Some(Epoch(2)))];
         let results = effects.map(|effect| checks.on_effect(&effect));
-        assert_eq!(results, [Err(KEEPS_DECISION), Ok(()), Err(KEEPS_DECISION), Ok(())]);
+        assert_eq!(
+            results,
+            [
+                Err(invariants::QJM_KEEPS_RECOVERY_DECISION),
+                Ok(()),
+                Err(invariants::QJM_KEEPS_RECOVERY_DECISION),
+                Ok(())
+            ]
+        );
     }
 
     #[test]
@@ -199,6 +228,6 @@ mod tests {
         let mut checks = serving(Call::PurgeLogsOlderThan { info: INFO, min: TxId(5) });
         let file = |edits| LogFile { start: TxId(1), edits, in_progress: false };
         let results = [4, 5].map(|edits| checks.on_effect::<()>(&Effect::Purge(file(edits))));
-        assert_eq!(results, [Ok(()), Err(PURGES_OLD)]);
+        assert_eq!(results, [Ok(()), Err(invariants::QJM_PURGES_ONLY_OLD_EDITS)]);
     }
 }

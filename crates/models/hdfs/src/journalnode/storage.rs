@@ -14,6 +14,7 @@ use super::options::{JournalSetup, Options};
 use super::stored_edit::StoredEdit;
 use super::{ACCEPT_FETCH, DOWNLOAD_DISK, JOURNAL_DISK, WRITEBACK, tracepoints};
 use crate::api::journal_http::WantedSegment;
+use crate::invariants;
 use crate::protocol::namenode::edit::Edit;
 use crate::protocol::qjm::journal::Effect;
 use crate::protocol::qjm::{Epoch, Reply, SegmentState, TxId};
@@ -147,7 +148,7 @@ impl Storage {
             Effect::Committed(txid) => ctx.overwrite(files.committed(), Number(txid.0)),
             Effect::Append { writer, segment, first, edits } => {
                 let txids_match = edits.iter().zip(first.0..).all(|(edit, txid)| edit.txid == txid);
-                ctx.invariant("model/qjm-edits-at-their-place", txids_match);
+                ctx.invariant(invariants::QJM_EDITS_AT_THEIR_PLACE, txids_match);
                 StoredEdit::append_batch(files.in_progress(segment), Arc::clone(&edits), ctx);
                 self.unsynced.push(Unsynced { edits, term: writer });
             }

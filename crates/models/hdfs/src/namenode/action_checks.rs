@@ -2,18 +2,19 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::namenode::checkpoint::Retention;
 use crate::protocol::namenode::transition::HaState;
 
-const SERVES_IN_ROLE: &str = "model/namenode-serves-in-its-role";
-const KEEPS_EDITS: &str = "model/namenode-keeps-needed-edits";
-
 pub(super) const fn read(state: HaState) -> Checked {
-    require(SERVES_IN_ROLE, matches!(state, HaState::Active | HaState::Observer))
+    require(
+        invariants::NAMENODE_SERVES_IN_ITS_ROLE,
+        matches!(state, HaState::Active | HaState::Observer),
+    )
 }
 
 pub(super) fn write(state: HaState, in_safe_mode: bool) -> Checked {
-    require(SERVES_IN_ROLE, state == HaState::Active && !in_safe_mode)
+    require(invariants::NAMENODE_SERVES_IN_ITS_ROLE, state == HaState::Active && !in_safe_mode)
 }
 
 /// A request to delete old edits.
@@ -34,7 +35,10 @@ pub(super) fn purge(purge: &Purge<'_>, configured: &Retention) -> Checked {
     let extra_segments = purge.segments.iter().filter(|first| extra.contains(first)).count();
     let keeps_extra = purge.first_kept <= needed.saturating_sub(configured.extra_edits)
         || configured.extra_segments_max <= extra_segments;
-    require(KEEPS_EDITS, purge.by == HaState::Active && purge.first_kept <= needed && keeps_extra)
+    require(
+        invariants::NAMENODE_KEEPS_NEEDED_EDITS,
+        purge.by == HaState::Active && purge.first_kept <= needed && keeps_extra,
+    )
 }
 
 #[cfg(test)]
@@ -46,7 +50,7 @@ mod tests {
         assert_eq!([read(HaState::Observer), write(HaState::Active, false)], [Ok(()); 2]);
         let wrong =
             [read(HaState::Standby), write(HaState::Observer, false), write(HaState::Active, true)];
-        assert_eq!(wrong, [Err(SERVES_IN_ROLE); 3]);
+        assert_eq!(wrong, [Err(invariants::NAMENODE_SERVES_IN_ITS_ROLE); 3]);
     }
 
     #[test]
@@ -57,8 +61,11 @@ mod tests {
         };
         for (highest, segments_max) in [(71, 9), (91, 1), (101, 0)] {
             assert_eq!(check(HaState::Active, highest, segments_max), Ok(()));
-            assert_eq!(check(HaState::Active, highest + 1, segments_max), Err(KEEPS_EDITS));
+            assert_eq!(
+                check(HaState::Active, highest + 1, segments_max),
+                Err(invariants::NAMENODE_KEEPS_NEEDED_EDITS)
+            );
         }
-        assert_eq!(check(HaState::Standby, 1, 9), Err(KEEPS_EDITS));
+        assert_eq!(check(HaState::Standby, 1, 9), Err(invariants::NAMENODE_KEEPS_NEEDED_EDITS));
     }
 }

@@ -24,6 +24,7 @@ use crate::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
 };
+use crate::invariants;
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::QueueFull;
 use crate::protocol::namenode::leases::Holder;
@@ -329,7 +330,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         match self.change(request, (from, client), ctx) {
             Ok(response) if self.scratch.is_empty() => self.end_call(id, Ok(response), ctx),
             Ok(_) if self.edit_log.is_none() => {
-                ctx.invariant("model/namenode-logs-its-changes", false);
+                ctx.invariant(invariants::NAMENODE_LOGS_ITS_CHANGES, false);
                 self.end_call(id, Err(RemoteException::Other("NullPointerException")), ctx);
             }
             Ok(response) => {

@@ -20,6 +20,7 @@ use super::shared_journal::SharedJournal;
 use super::{NameNode, ROLE_ACTIVE, local_journal, tags, tracepoints};
 use crate::api::ha_service::HaResponse;
 use crate::api::namenode_protocol::NamenodeResponse;
+use crate::invariants;
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::EditLog;
 use crate::protocol::namenode::rules::Rules;
@@ -192,11 +193,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 let edits = self.loader.take_caught_up();
                 self.record_event(tracepoints::CAUGHT_UP_EVENT, edits, ctx);
                 ctx.invariant(
-                    "model/promotion-keeps-good-copies",
+                    invariants::PROMOTION_KEEPS_GOOD_COPIES,
                     !self.has_outdated_pending_report(),
                 );
                 let outcome = self.activate_block_manager();
-                ctx.invariant("model/promotion-needs-no-datanode", outcome == StepOutcome::Done);
+                ctx.invariant(
+                    invariants::PROMOTION_NEEDS_NO_DATANODE,
+                    outcome == StepOutcome::Done,
+                );
                 if outcome == StepOutcome::Done {
                     self.work_on_step(id, costs.clear_queues);
                 } else {

@@ -2,11 +2,9 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::qjm::writer::{Effect, Input, Outcome};
 use crate::protocol::qjm::{Answer, Call, Epoch, Prepared, SegmentState, TxId};
-
-const QUORUM: &str = "model/qjm-step-has-quorum";
-const NEWEST_SEGMENT: &str = "model/qjm-recovers-newest-segment";
 
 /// What a successful response to a call would confirm.
 #[derive(Clone, Copy)]
@@ -96,15 +94,18 @@ impl ActionChecks {
                 };
                 if self.is_recovered { Ok(()) } else { self.check_recovery_call(call) }
             }
-            Effect::Done(Outcome::Flushed { .. }) => {
-                self.majority(QUORUM, |journal| journal.written == self.awaited)
-            }
-            Effect::Done(Outcome::SegmentStarted) => {
-                self.majority(QUORUM, |journal| journal.started == self.awaited)
-            }
-            Effect::Done(Outcome::Finalized) => {
-                self.majority(QUORUM, |journal| journal.finalized == self.awaited)
-            }
+            Effect::Done(Outcome::Flushed { .. }) => self
+                .majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                    journal.written == self.awaited
+                }),
+            Effect::Done(Outcome::SegmentStarted) => self
+                .majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                    journal.started == self.awaited
+                }),
+            Effect::Done(Outcome::Finalized) => self
+                .majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                    journal.finalized == self.awaited
+                }),
             Effect::Done(Outcome::Recovered { epoch, segment }) => {
                 self.on_recovered(*epoch, *segment)
             }
@@ -116,21 +117,25 @@ impl ActionChecks {
     fn check_recovery_call<E>(&self, call: &Call<E>) -> Checked {
         call.info().map_or(Ok(()), |info| self.check_promised(info.epoch))?;
         match *call {
-            Call::PrepareRecovery { segment, .. } => self.majority(NEWEST_SEGMENT, |journal| {
-                journal.promised.is_some_and(|(_, last)| last <= Some(segment))
-            }),
+            Call::PrepareRecovery { segment, .. } => self
+                .majority(invariants::QJM_RECOVERS_NEWEST_SEGMENT, |journal| {
+                    journal.promised.is_some_and(|(_, last)| last <= Some(segment))
+                }),
             Call::AcceptRecovery { segment, .. } => {
-                self.majority(QUORUM, |journal| journal.prepared.is_some())?;
+                self.majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                    journal.prepared.is_some()
+                })?;
                 let responses = self.journals.iter().filter_map(|peer| peer.prepared.as_ref());
                 let sources = responses.filter(|response| response.segment == Some(segment));
                 let chosen = sources.filter_map(recency).max();
-                self.majority(NEWEST_SEGMENT, |journal| {
+                self.majority(invariants::QJM_RECOVERS_NEWEST_SEGMENT, |journal| {
                     journal.prepared.is_some_and(|response| recency(&response) <= chosen)
                 })
             }
-            Call::FinalizeLogSegment { end, .. } => {
-                self.majority(QUORUM, |journal| journal.accepted_end == Some(end))
-            }
+            Call::FinalizeLogSegment { end, .. } => self
+                .majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                    journal.accepted_end == Some(end)
+                }),
             _ => Ok(()),
         }
     }
@@ -140,8 +145,10 @@ impl ActionChecks {
         self.is_recovered = true;
         self.check_promised(epoch)?;
         match segment {
-            Some(segment) => self.majority(QUORUM, |journal| journal.finalized == segment.end),
-            None => self.majority(NEWEST_SEGMENT, |journal| {
+            Some(segment) => self.majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+                journal.finalized == segment.end
+            }),
+            None => self.majority(invariants::QJM_RECOVERS_NEWEST_SEGMENT, |journal| {
                 journal.promised == Some((epoch, None))
                     || journal.prepared.is_some_and(|response| response.segment.is_none())
             }),
@@ -149,7 +156,9 @@ impl ActionChecks {
     }
 
     fn check_promised(&self, epoch: Epoch) -> Checked {
-        self.majority(QUORUM, |journal| journal.promised.is_some_and(|(own, _)| own == epoch))
+        self.majority(invariants::QJM_STEP_HAS_QUORUM, |journal| {
+            journal.promised.is_some_and(|(own, _)| own == epoch)
+        })
     }
 
     fn majority(&self, invariant: &'static str, agrees: impl Fn(&Confirmed) -> bool) -> Checked {
@@ -185,7 +194,15 @@ mod tests {
             call(&mut checks, to, batch, Answer::Done)?;
             checks.on_effect::<()>(&Effect::Done(Outcome::Flushed { last: TxId(2) }))
         });
-        assert_eq!(results, [Err(QUORUM), Err(QUORUM), Err(QUORUM), Ok(())]);
+        assert_eq!(
+            results,
+            [
+                Err(invariants::QJM_STEP_HAS_QUORUM),
+                Err(invariants::QJM_STEP_HAS_QUORUM),
+                Err(invariants::QJM_STEP_HAS_QUORUM),
+                Ok(())
+            ]
+        );
     }
 
     #[test]
@@ -203,6 +220,13 @@ mod tests {
         let finalize = Call::FinalizeLogSegment { info: INFO, start: TxId(1), end: TxId(4) };
         let results =
             [accept(9), accept(4), finalize].map(|step| call(&mut checks, 0, step, Answer::Done));
-        assert_eq!(results, [Err(NEWEST_SEGMENT), Ok(()), Err(QUORUM)]);
+        assert_eq!(
+            results,
+            [
+                Err(invariants::QJM_RECOVERS_NEWEST_SEGMENT),
+                Ok(()),
+                Err(invariants::QJM_STEP_HAS_QUORUM)
+            ]
+        );
     }
 }

@@ -12,6 +12,7 @@ use hadr_core::protocol::Sink;
 use super::action_checks::ActionChecks;
 use super::loggers::{CallOrigin, Loggers};
 use super::{QuorumEvent, tracepoints};
+use crate::invariants;
 use crate::protocol::namenode::edit::Edit;
 use crate::protocol::qjm::recovery::Assertion;
 use crate::protocol::qjm::writer::{Effect, Outcome, QuorumFailure, Step};
@@ -72,7 +73,7 @@ fn record_outcome(outcome: &Outcome, ctx: &mut Ctx<'_>) {
                     // This assertion guards against disks that lost data, so faults may
                     // legitimately trigger it.
                     let is_expected = matches!(assertion, Assertion::WouldDropCommitted { .. });
-                    ctx.invariant("model/qjm-recovery-meets-no-assertion", is_expected);
+                    ctx.invariant(invariants::QJM_RECOVERY_MEETS_NO_ASSERTION, is_expected);
                     2
                 }
             };

@@ -12,6 +12,7 @@ use hadr_core::rpc::hadoop_ipc::CallId;
 use super::{StreamClient, StreamOutcome};
 use crate::api::client_admin::AUDIT_ENDED;
 use crate::api::client_namenode::{ClientRequest, FILE_NOT_FOUND, FilePath};
+use crate::invariants;
 use crate::streams::AUDIT_RETRY_DELAY;
 
 /// The acknowledged records, kept on the writer's disk so that they are audited after a restart.
@@ -101,7 +102,7 @@ impl Audit {
     fn confirm(&mut self, file: u64, mut found: Vec<u64>, ctx: &mut Ctx<'_>) {
         // A writer's operations have increasing IDs, and it repeats no record.
         let is_in_order = found.is_sorted_by(|earlier, later| earlier < later);
-        ctx.check(require("model/hdfs-stream-keeps-order", is_in_order));
+        ctx.check(require(invariants::HDFS_STREAM_KEEPS_ORDER, is_in_order));
         found.sort_unstable();
         for op in self.unconfirmed.remove(&file).unwrap_or_default() {
             let present = found.binary_search(&op.0).is_ok();

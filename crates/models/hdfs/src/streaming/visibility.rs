@@ -8,6 +8,7 @@ use hadr_core::rpc::hadoop_ipc::CallId;
 use super::audit::own_path;
 use super::{StreamClient, StreamOutcome};
 use crate::api::client_namenode::{ClientRequest, FilePath};
+use crate::invariants;
 
 /// The key of the reads. Lease recoveries have lower ones, and the audit has higher ones.
 pub(super) const KEY: u64 = u32::MAX as u64;
@@ -47,7 +48,7 @@ impl ReadBack {
         let StreamOutcome::Read { records, missing_blocks: 0 } = outcome else { return None };
         let is_visible = records.iter().any(|record| record.words[0] == self.op.0);
         if is_visible || self.barrier.is_some() {
-            ctx.check(require("model/hdfs-flush-is-visible", is_visible));
+            ctx.check(require(invariants::HDFS_FLUSH_IS_VISIBLE, is_visible));
             return None;
         }
         let (path, content) = (own_path(0, ctx), ContentHash::default());

@@ -6,9 +6,7 @@
 use hadr_core::protocol::action_check::{Checked, require};
 use hadr_elector::{Code, Contents, Effect, Input};
 
-const HOLDS_LOCK: &str = "model/zkfc-acts-with-lock";
-const FENCES_FIRST: &str = "model/zkfc-fences-before-promotion";
-const KEEPS_BREADCRUMB: &str = "model/zkfc-keeps-breadcrumb";
+use crate::invariants;
 
 /// What the current session has established about the breadcrumb znode.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -70,17 +68,20 @@ impl ActionChecks {
             }
             Effect::ReadBreadcrumb => self.breadcrumb = Breadcrumb::Reading,
             Effect::FenceOldActive(node) => {
-                require(HOLDS_LOCK, self.has_lock)?;
-                require(FENCES_FIRST, self.unfenced() == Some(node))?;
+                require(invariants::ZKFC_ACTS_WITH_LOCK, self.has_lock)?;
+                require(invariants::ZKFC_FENCES_BEFORE_PROMOTION, self.unfenced() == Some(node))?;
             }
             Effect::CreateBreadcrumb(_) | Effect::SetBreadcrumb { .. } => {
                 let before = std::mem::replace(&mut self.breadcrumb, Breadcrumb::Writing);
-                require(HOLDS_LOCK, self.has_lock)?;
-                require(FENCES_FIRST, matches!(before, Breadcrumb::Replaceable | Breadcrumb::Own))?;
+                require(invariants::ZKFC_ACTS_WITH_LOCK, self.has_lock)?;
+                require(
+                    invariants::ZKFC_FENCES_BEFORE_PROMOTION,
+                    matches!(before, Breadcrumb::Replaceable | Breadcrumb::Own),
+                )?;
             }
             Effect::DeleteBreadcrumb { .. } => {
                 let is_own = self.breadcrumb == Breadcrumb::Own;
-                require(KEEPS_BREADCRUMB, is_own && !self.may_be_active)?;
+                require(invariants::ZKFC_KEEPS_BREADCRUMB, is_own && !self.may_be_active)?;
             }
             _ => {}
         }
@@ -90,9 +91,9 @@ impl ActionChecks {
     /// Checks a `transitionToActive` request.
     pub(super) fn on_promotion(&mut self) -> Checked {
         self.may_be_active = true;
-        require(HOLDS_LOCK, self.has_lock)?;
-        require(FENCES_FIRST, self.unfenced().is_none())?;
-        require(KEEPS_BREADCRUMB, self.breadcrumb == Breadcrumb::Own)
+        require(invariants::ZKFC_ACTS_WITH_LOCK, self.has_lock)?;
+        require(invariants::ZKFC_FENCES_BEFORE_PROMOTION, self.unfenced().is_none())?;
+        require(invariants::ZKFC_KEEPS_BREADCRUMB, self.breadcrumb == Breadcrumb::Own)
     }
 }
 
@@ -105,24 +106,30 @@ mod tests {
         let (own, other, version) = (Contents(1), Contents(2), 0);
         let write = Effect::SetBreadcrumb { data: own, version };
         let mut checks = ActionChecks::default();
-        assert_eq!(checks.on_promotion(), Err(HOLDS_LOCK));
+        assert_eq!(checks.on_promotion(), Err(invariants::ZKFC_ACTS_WITH_LOCK));
         checks.on_lock_granted();
         checks.on_effect(Effect::ReadBreadcrumb)?;
         checks.on_input(Input::Read(Ok(hadr_elector::Breadcrumb { data: other, version })), own);
-        assert_eq!(checks.on_promotion(), Err(FENCES_FIRST));
-        assert_eq!(checks.clone().on_effect(write), Err(FENCES_FIRST));
-        assert_eq!(checks.on_effect(Effect::FenceOldActive(own)), Err(FENCES_FIRST));
+        assert_eq!(checks.on_promotion(), Err(invariants::ZKFC_FENCES_BEFORE_PROMOTION));
+        assert_eq!(checks.clone().on_effect(write), Err(invariants::ZKFC_FENCES_BEFORE_PROMOTION));
+        assert_eq!(
+            checks.on_effect(Effect::FenceOldActive(own)),
+            Err(invariants::ZKFC_FENCES_BEFORE_PROMOTION)
+        );
         checks.on_fenced();
         checks.on_effect(write)?;
-        assert_eq!(checks.on_promotion(), Err(KEEPS_BREADCRUMB));
+        assert_eq!(checks.on_promotion(), Err(invariants::ZKFC_KEEPS_BREADCRUMB));
         checks.on_input(Input::Written(Ok(())), own);
         checks.on_promotion()?;
 
-        assert_eq!(checks.on_effect(Effect::DeleteBreadcrumb { version }), Err(KEEPS_BREADCRUMB));
+        assert_eq!(
+            checks.on_effect(Effect::DeleteBreadcrumb { version }),
+            Err(invariants::ZKFC_KEEPS_BREADCRUMB)
+        );
         checks.on_demoted();
         checks.on_effect(Effect::DeleteBreadcrumb { version })?;
         checks.on_effect(Effect::Close)?;
-        assert_eq!(checks.on_promotion(), Err(HOLDS_LOCK));
+        assert_eq!(checks.on_promotion(), Err(invariants::ZKFC_ACTS_WITH_LOCK));
         Ok(())
     }
 }

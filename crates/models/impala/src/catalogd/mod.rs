@@ -25,6 +25,7 @@ use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService, HAS_CATAL
 use super::subscriber::Subscriber;
 use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET, SYNC_DDL_ON_STANDBY};
 use super::topic::Topic;
+use crate::invariants;
 use crate::protocol::statestore::bugs::Rules;
 
 const READY: u32 = 1;
@@ -316,7 +317,7 @@ impl Catalogd {
     fn check_serving(&self, ctx: &mut Ctx<'_>) {
         let is_chosen = self.options.is_alone || self.subscriber.catalogd() == Some(ctx.me());
         let is_ready = matches!(self.state, State::Serving(_)) && self.metadata.synced.is_some();
-        ctx.invariant("model/catalogd-serves-while-active", is_chosen && is_ready);
+        ctx.invariant(invariants::CATALOGD_SERVES_WHILE_ACTIVE, is_chosen && is_ready);
     }
 
     fn serve(&mut self, ctx: &mut Ctx<'_>) {

@@ -10,6 +10,7 @@ use super::super::api::{HaMessage, StatestoreHaService};
 use super::super::call::{CallResult, RpcClient};
 use super::super::system::{TAKES_OVER, YIELDS};
 use super::{MONITOR, Statestored};
+use crate::invariants;
 use crate::protocol::statestore::pair::{HaState, Pair};
 
 /// `statestore_ha_heartbeat_monitoring_frequency_ms`, and the pause between two handshakes.
@@ -95,7 +96,7 @@ impl Statestored {
         match result {
             CallResult::Response(HaMessage::Answer { id, is_active }) => {
                 let is_consistent = pair.on_handshake_response((id, is_active), now);
-                ctx.invariant("model/statestoreds-do-not-both-give-way", is_consistent);
+                ctx.invariant(invariants::STATESTOREDS_DO_NOT_BOTH_GIVE_WAY, is_consistent);
             }
             CallResult::Response(_) => pair.on_heartbeat_result(true),
             CallResult::Failed { .. } if pair.needs_handshake() => pair.on_handshake_failed(now),

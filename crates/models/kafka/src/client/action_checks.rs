@@ -7,6 +7,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use super::audit::is_reserved;
+use crate::invariants;
 use crate::protocol::record::{LogRecord, Value};
 
 /// The `acknowledged` records as a log has them. A mirror's copies may repeat, and are left out.
@@ -19,7 +20,7 @@ fn stored_ids(acknowledged: &[u64], log: &[LogRecord]) -> impl Iterator<Item = u
 /// The retries of an idempotent producer write nothing twice.
 pub(super) fn has_each_record_once(acknowledged: &[u64], log: &[LogRecord]) -> Checked {
     let mut seen = BTreeSet::new();
-    require("model/kafka-writes-once", stored_ids(acknowledged, log).all(|id| seen.insert(id)))
+    require(invariants::KAFKA_WRITES_ONCE, stored_ids(acknowledged, log).all(|id| seen.insert(id)))
 }
 
 /// A partition has the records of a producer in the order in which they were sent, which is that of
@@ -27,7 +28,7 @@ pub(super) fn has_each_record_once(acknowledged: &[u64], log: &[LogRecord]) -> C
 pub(super) fn has_records_in_order(acknowledged: &[u64], log: &[LogRecord]) -> Checked {
     let mut seen = BTreeSet::new();
     let first_copies = stored_ids(acknowledged, log).filter(|id| seen.insert(*id));
-    require("model/kafka-keeps-order", first_copies.is_sorted())
+    require(invariants::KAFKA_KEEPS_ORDER, first_copies.is_sorted())
 }
 
 /// Record IDs. A producer's are consecutive, so 64 share an entry.
@@ -93,7 +94,7 @@ impl Reading {
         // After a loss, new records get offsets that the group has already committed.
         let has_lost =
             self.by_cluster.get(&cluster).is_some_and(|read| !read.is_subset(&self.stored));
-        require("model/kafka-consumer-skips-nothing", has_lost || !self.has_skipped)
+        require(invariants::KAFKA_CONSUMER_SKIPS_NOTHING, has_lost || !self.has_skipped)
     }
 }
 

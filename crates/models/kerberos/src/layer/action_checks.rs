@@ -3,6 +3,7 @@
 use hadr_core::protocol::action_check::{Checked, require};
 
 use super::policy::Protection;
+use crate::invariants;
 use crate::wire::{Handshake, Proof};
 
 /// What the client has sent on one connection.
@@ -22,7 +23,7 @@ impl ActionChecks {
 
     pub(super) const fn on_admit(self, required: Protection) -> Checked {
         let is_met = (self.seen.tls || !required.tls) && (self.seen.kerberos || !required.kerberos);
-        require("model/server-admits-after-handshake", is_met)
+        require(invariants::SERVER_ADMITS_AFTER_HANDSHAKE, is_met)
     }
 }
 

@@ -2,17 +2,18 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::objects::{Node, Phase};
 
 /// A Terminating pod may still be running.
 pub(super) fn may_replace_pod(old: Phase) -> Checked {
-    require("model/kube-replaces-only-deleted-pods", old == Phase::Deleted)
+    require(invariants::KUBE_REPLACES_ONLY_DELETED_PODS, old == Phase::Deleted)
 }
 
 /// A mounted volume is taken only from a node that an operator or a long silence has written off.
 pub(super) const fn may_detach(is_in_use: bool, node: Node, is_overdue: bool) -> Checked {
     let is_given_up = node.is_out_of_service || is_overdue && !node.is_ready;
-    require("model/kube-detaches-only-unused-volumes", !is_in_use || is_given_up)
+    require(invariants::KUBE_DETACHES_ONLY_UNUSED_VOLUMES, !is_in_use || is_given_up)
 }
 
 #[cfg(test)]

@@ -3,6 +3,8 @@
 use hadr_core::engine::{Monotonic, SimDuration};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct ActionChecks {
     /// The last version that another process wrote, and when it expires.
@@ -31,12 +33,12 @@ impl ActionChecks {
     ) -> Checked {
         let is_overdue = *self.deadline.get_or_insert(now + renew_deadline) < now;
         let was_overdue = std::mem::replace(&mut self.is_overdue, is_overdue);
-        require("model/kube-leader-stops-at-deadline", !was_overdue)
+        require(invariants::KUBE_LEADER_STOPS_AT_DEADLINE, !was_overdue)
     }
 
     pub(super) fn may_replace(&self, version: u64, now: Monotonic) -> Checked {
         let is_held = self.foreign.is_some_and(|(known, expiry)| known == version && now < expiry);
-        require("model/kube-lease-is-taken-after-expiry", !is_held)
+        require(invariants::KUBE_LEASE_IS_TAKEN_AFTER_EXPIRY, !is_held)
     }
 }
 

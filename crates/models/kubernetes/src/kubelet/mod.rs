@@ -25,6 +25,7 @@ use crate::events::{
     POD_STARTED, RUNS,
 };
 use crate::informer::Informer;
+use crate::invariants;
 use crate::keys;
 use crate::layout::{Layout, PodSpec, Volume};
 use crate::objects::{ATTACHMENTS, Attachment, NODES, Node, Phase, Pod};
@@ -163,7 +164,7 @@ fn run(spec: &PodSpec, uid: u64, ctx: &mut Ctx<'_>) {
     let has_volume = spec.volume != Volume::None;
     let ran_elsewhere = ctx.run_pod(spec.id, uid, has_volume);
     // Losing its volume fences the old instance. Nothing stops one that has no volume.
-    ctx.invariant("model/kube-at-most-one-pod", has_volume || !ran_elsewhere);
+    ctx.invariant(invariants::KUBE_AT_MOST_ONE_POD, has_volume || !ran_elsewhere);
     if ctx.local_sandbox(spec.id).is_some() {
         record(POD_STARTED, [spec.id.0.into()], ctx);
         ctx.tracepoint(RUNS.tracepoint());

@@ -3,6 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::group::{Ballot, Effect, Entry, MemberId, Message};
 
 #[derive(Clone, Debug, Default)]
@@ -83,7 +84,7 @@ impl ActionChecks {
 
     fn may_decide(&self) -> Checked {
         let others = self.proposed.1.values().filter(|length| self.delivered <= **length);
-        require("model/group-commit-has-quorum", self.is_majority(others.count()))
+        require(invariants::GROUP_COMMIT_HAS_QUORUM, self.is_majority(others.count()))
     }
 
     fn on_send<V>(&mut self, message: &Message<V>) -> Checked {
@@ -96,7 +97,7 @@ impl ActionChecks {
                 self.log_ballot = *ballot;
             }
             self.promised = self.promised.max(*ballot);
-            return require("model/group-keeps-its-promise", self.promised == *ballot);
+            return require(invariants::GROUP_KEEPS_ITS_PROMISE, self.promised == *ballot);
         } else if let Message::Accept { ballot, entries, .. } = message
             && *ballot != self.proposed.0
         {
@@ -113,10 +114,10 @@ impl ActionChecks {
     /// The latest log among a majority holds every decided entry, so none of it may be dropped.
     fn may_take_over(&self, own: Ballot, proposed: usize) -> Checked {
         let promises = &self.prepared.1;
-        require("model/group-takeover-has-quorum", self.is_majority(promises.len()))?;
+        require(invariants::GROUP_TAKEOVER_HAS_QUORUM, self.is_majority(promises.len()))?;
         let latest = promises.values().max().filter(|(ballot, _)| own <= *ballot);
         require(
-            "model/group-adopts-latest-log",
+            invariants::GROUP_ADOPTS_LATEST_LOG,
             latest.is_none_or(|(_, length)| *length <= proposed),
         )
     }
@@ -166,10 +167,16 @@ mod tests {
     fn takeover_needs_a_majority_and_its_latest_log() {
         let mut checks = of_three();
         assert_eq!(send(&mut checks, Message::Prepare(ballot(1), 0)), Ok(()));
-        assert_eq!(send(&mut checks.clone(), accept(1, 2)), Err("model/group-takeover-has-quorum"));
+        assert_eq!(
+            send(&mut checks.clone(), accept(1, 2)),
+            Err(invariants::GROUP_TAKEOVER_HAS_QUORUM)
+        );
 
         checks.on_message(PEER, &Message::Promise(ballot(1), ballot(0), vec![ENTRY; 2]));
-        assert_eq!(send(&mut checks.clone(), accept(1, 1)), Err("model/group-adopts-latest-log"));
+        assert_eq!(
+            send(&mut checks.clone(), accept(1, 1)),
+            Err(invariants::GROUP_ADOPTS_LATEST_LOG)
+        );
         assert_eq!(send(&mut checks, accept(1, 2)), Ok(()));
     }
 }

@@ -2,6 +2,8 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
+
 #[derive(Clone, Default)]
 pub(crate) struct ActionChecks {
     /// Consecutive secondary checks that could not reach the primary, since it last responded.
@@ -26,12 +28,12 @@ impl ActionChecks {
     }
 
     pub(crate) const fn may_declare_dead(&self, secondary_hosts: usize) -> Checked {
-        require("model/mha-confirms-dead-primary", secondary_hosts <= self.failed_probes)
+        require(invariants::MHA_CONFIRMS_DEAD_PRIMARY, secondary_hosts <= self.failed_probes)
     }
 
     pub(crate) fn may_promote(&self, has_shutdown_script: bool, is_behind: bool) -> Checked {
-        require("model/mha-fences-before-promotion", self.is_fenced || !has_shutdown_script)?;
-        require("model/mha-catches-up-before-promotion", self.has_read_latest || !is_behind)
+        require(invariants::MHA_FENCES_BEFORE_PROMOTION, self.is_fenced || !has_shutdown_script)?;
+        require(invariants::MHA_CATCHES_UP_BEFORE_PROMOTION, self.has_read_latest || !is_behind)
     }
 }
 
@@ -52,9 +54,12 @@ mod tests {
     fn promotion_follows_fencing_and_catching_up() {
         let mut checks = ActionChecks::default();
         assert_eq!(checks.may_promote(false, false), Ok(()));
-        assert_eq!(checks.may_promote(true, true), Err("model/mha-fences-before-promotion"));
+        assert_eq!(checks.may_promote(true, true), Err(invariants::MHA_FENCES_BEFORE_PROMOTION));
         checks.on_fenced();
-        assert_eq!(checks.may_promote(true, true), Err("model/mha-catches-up-before-promotion"));
+        assert_eq!(
+            checks.may_promote(true, true),
+            Err(invariants::MHA_CATCHES_UP_BEFORE_PROMOTION)
+        );
         checks.on_replica_log_read();
         assert_eq!(checks.may_promote(true, true), Ok(()));
     }

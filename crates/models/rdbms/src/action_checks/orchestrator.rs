@@ -5,6 +5,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::api::Status;
+use crate::invariants;
 
 /// The status of each server whose last poll succeeded in time.
 #[derive(Clone, Default)]
@@ -26,7 +27,7 @@ impl ActionChecks {
     pub(crate) fn may_declare_dead(&self, primary: ProcessId) -> Checked {
         let is_reached = self.0.contains_key(&primary)
             || self.replicas_of(primary).any(|(_, replica)| replica.hears_source);
-        require("model/orchestrator-confirms-dead-primary", !is_reached)
+        require(invariants::ORCHESTRATOR_CONFIRMS_DEAD_PRIMARY, !is_reached)
     }
 
     /// `position` gives the transactions that a replica would keep, or `None` if it may not be
@@ -39,7 +40,7 @@ impl ActionChecks {
     ) -> Checked {
         let own = self.0.get(&chosen).and_then(|status| position(chosen, status));
         let best = self.replicas_of(dead).filter_map(|(id, status)| position(*id, status)).max();
-        require("model/orchestrator-promotes-latest-replica", own.is_some() && best <= own)
+        require(invariants::ORCHESTRATOR_PROMOTES_LATEST_REPLICA, own.is_some() && best <= own)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::patroni::SyncState;
 use crate::protocol::standbys::Standby;
 
@@ -29,23 +30,23 @@ impl ActionChecks {
     }
 
     pub(crate) const fn may_promote(&self) -> Checked {
-        require("model/patroni-promotes-with-lock", self.has_lock)
+        require(invariants::PATRONI_PROMOTES_WITH_LOCK, self.has_lock)
     }
 
     pub(crate) const fn may_end_cycle(&self) -> Checked {
-        require("model/patroni-demotes-without-lock", !self.must_demote)
+        require(invariants::PATRONI_DEMOTES_WITHOUT_LOCK, !self.must_demote)
     }
 }
 
 /// In synchronous mode, a replica outside the sync key may lack acknowledged commits.
 pub(crate) fn may_race(me: Standby, sync: SyncState) -> Checked {
     let is_named = sync.leader.is_none_or(|leader| leader == me) || sync.standby == Some(me);
-    require("model/patroni-promotes-sync-standby", is_named)
+    require(invariants::PATRONI_PROMOTES_SYNC_STANDBY, is_named)
 }
 
 /// The sync key allows a promotion, so its standby must have the commits from before it was chosen.
 pub(crate) fn may_name(standby: Option<Standby>, ready: &[Standby]) -> Checked {
-    require("model/patroni-names-ready-standby", standby.is_none_or(|it| ready.contains(&it)))
+    require(invariants::PATRONI_NAMES_READY_STANDBY, standby.is_none_or(|it| ready.contains(&it)))
 }
 
 #[cfg(test)]

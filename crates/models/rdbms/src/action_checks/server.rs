@@ -4,9 +4,8 @@ use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::api::{SyncStandbys, Transaction};
+use crate::invariants;
 use crate::protocol::standbys::{Level, Standby, StandbyProgress};
-
-const WAITS_FOR_REPLICA: &str = "model/database-commit-waits-for-replica";
 
 /// What the disk and the semi-synchronous replicas have confirmed.
 #[derive(Clone, Debug, Default)]
@@ -34,10 +33,13 @@ impl CommitChecks {
 
     pub(crate) const fn may_confirm(&self, position: u64, is_semi_sync: bool) -> Checked {
         if self.flushed < position {
-            return Err("model/database-commit-is-durable");
+            return Err(invariants::DATABASE_COMMIT_IS_DURABLE);
         }
         let must_wait = is_semi_sync && !self.is_suspended;
-        require(WAITS_FOR_REPLICA, !must_wait || position <= self.acknowledged)
+        require(
+            invariants::DATABASE_COMMIT_WAITS_FOR_REPLICA,
+            !must_wait || position <= self.acknowledged,
+        )
     }
 }
 
@@ -80,18 +82,21 @@ impl StandbyCheck {
         let copies = self.reached.iter().filter(|(standby, reached)| {
             self.named.is_none_or(|named| named == **standby) && position <= **reached
         });
-        require(WAITS_FOR_REPLICA, self.level <= Level::Local || self.required <= copies.count())
+        require(
+            invariants::DATABASE_COMMIT_WAITS_FOR_REPLICA,
+            self.level <= Level::Local || self.required <= copies.count(),
+        )
     }
 }
 
 /// A replica's own transaction would take a position that its source also uses.
 pub(crate) const fn may_commit(is_primary: bool) -> Checked {
-    require("model/database-writes-only-as-primary", is_primary)
+    require(invariants::DATABASE_WRITES_ONLY_AS_PRIMARY, is_primary)
 }
 
 /// Unapplied transactions may have been acknowledged, so new ones must follow them.
 pub(crate) const fn may_take_over(received: u64, applied: u64) -> Checked {
-    require("model/database-applies-before-promotion", received <= applied)
+    require(invariants::DATABASE_APPLIES_BEFORE_PROMOTION, received <= applied)
 }
 
 /// `own` is the source's transaction at the position where the replica's log ends.
@@ -101,7 +106,7 @@ pub(crate) fn may_stream(
     own: Option<&Transaction>,
 ) -> Checked {
     let matches = replica_last == 0 || own.is_some_and(|own| own.term == replica_term);
-    require("model/database-replica-matches-source", matches)
+    require(invariants::DATABASE_REPLICA_MATCHES_SOURCE, matches)
 }
 
 #[cfg(test)]
@@ -111,16 +116,16 @@ mod tests {
     #[test]
     fn commit_needs_a_flush_and_an_ack_unless_suspended() {
         let mut checks = CommitChecks::default();
-        assert_eq!(checks.may_confirm(1, false), Err("model/database-commit-is-durable"));
+        assert_eq!(checks.may_confirm(1, false), Err(invariants::DATABASE_COMMIT_IS_DURABLE));
         checks.on_flushed(3);
         assert_eq!(checks.may_confirm(1, false), Ok(()));
-        assert_eq!(checks.may_confirm(1, true), Err(WAITS_FOR_REPLICA));
+        assert_eq!(checks.may_confirm(1, true), Err(invariants::DATABASE_COMMIT_WAITS_FOR_REPLICA));
 
         checks.on_suspended();
         checks.on_ack(1, 2);
         assert_eq!(checks.may_confirm(2, true), Ok(()));
         checks.on_ack(2, 2);
-        assert_eq!(checks.may_confirm(3, true), Err(WAITS_FOR_REPLICA));
+        assert_eq!(checks.may_confirm(3, true), Err(invariants::DATABASE_COMMIT_WAITS_FOR_REPLICA));
     }
 
     #[test]

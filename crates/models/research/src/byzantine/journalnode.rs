@@ -7,7 +7,7 @@
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Slot, Tag, Wall};
-use hadr_core::model::{Placed, Population};
+use hadr_core::model::{Placed, Population, Registry};
 use hadr_core::rpc::hadoop_ipc::Rpc;
 use hadr_hdfs::api::journal_http::{JournalHttp, JournalHttpMessage};
 use hadr_hdfs::api::qjournal::{JournalId, JournalRequest, QJournal};
@@ -22,6 +22,7 @@ pub fn add_byzantine_layer(
     inner: Box<dyn Process>,
     placed: &Placed,
     _population: &Population,
+    _registry: &Registry,
 ) -> Box<dyn Process> {
     if placed.role != JOURNALNODE {
         return inner;

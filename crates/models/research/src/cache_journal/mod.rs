@@ -2,6 +2,7 @@
 
 mod bugs;
 mod client;
+pub mod invariants;
 mod keys;
 mod messages;
 mod sentinel;

@@ -4,8 +4,8 @@ use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use super::messages::Message;
+use crate::pbft::invariants;
 
-const VOTES_ONCE: &str = "model/pbft-votes-once";
 /// The number of recent sequence numbers that are compared.
 const VOTES_MAX: usize = 64;
 
@@ -25,7 +25,7 @@ impl ActionChecks {
         if VOTES_MAX < self.digests.len() {
             self.digests.pop_first();
         }
-        require(VOTES_ONCE, first == vote.digest && self.view <= vote.view)
+        require(invariants::PBFT_VOTES_ONCE, first == vote.digest && self.view <= vote.view)
     }
 }
 
@@ -40,6 +40,9 @@ mod tests {
         let results = [(1, 7), (1, 8), (0, 7), (2, 8)].map(|(view, digest)| {
             checks.on_send(&Message::Commit(Vote { view, sequence: 1, digest }))
         });
-        assert_eq!(results, [Ok(()), Err(VOTES_ONCE), Err(VOTES_ONCE), Ok(())]);
+        assert_eq!(
+            results,
+            [Ok(()), Err(invariants::PBFT_VOTES_ONCE), Err(invariants::PBFT_VOTES_ONCE), Ok(())]
+        );
     }
 }

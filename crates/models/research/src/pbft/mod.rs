@@ -4,6 +4,7 @@ mod action_checks;
 mod bugs;
 mod client;
 mod faulty;
+pub mod invariants;
 pub(crate) mod keys;
 mod messages;
 mod protocol;

@@ -5,6 +5,8 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::protocol::action_check::{Checked, require};
 use hadr_hdfs::api::jmx::Attributes;
 
+use crate::predictor::invariants;
+
 #[derive(Clone, Default)]
 pub(super) struct Checks {
     ready: OrdSet<ProcessId>,
@@ -22,7 +24,7 @@ impl Checks {
     }
 
     pub(super) fn failover(&self, to: ProcessId) -> Checked {
-        require("model/predictor-chooses-ready-standby", self.ready.contains(&to))
+        require(invariants::PREDICTOR_CHOOSES_READY_STANDBY, self.ready.contains(&to))
     }
 }
 

@@ -5,6 +5,7 @@
 //! `examples/my_predictor.rs` does.
 
 mod action_checks;
+pub mod invariants;
 mod keys;
 mod monitor;
 mod process;

@@ -16,9 +16,7 @@ use super::server::{CAMPAIGN, DROP_CLIENTS, REDIAL, SILENCE, TICK};
 use super::service::{Service, zxid};
 use super::system::{ELECTED, LOST_LEADER, STEPPED_DOWN};
 use super::wal::{AfterSync, Wal, WalRecord};
-
-const ELECTION_QUORUM: &str = "model/zk-raft-election-has-quorum";
-const COMMIT_QUORUM: &str = "model/zk-raft-commit-has-quorum";
+use crate::raft_zookeeper::invariants;
 
 #[derive(Clone)]
 pub(super) struct Member {
@@ -43,7 +41,10 @@ impl Member {
         let mut timer = ElectionTimer::new(options, ctx);
         timer.on_leader_lost(ctx);
         ctx.arm(options.heartbeat, Tag::new(TICK));
-        let checks = ActionChecks::new(ELECTION_QUORUM, COMMIT_QUORUM);
+        let checks = ActionChecks::new(
+            invariants::ZK_RAFT_ELECTION_HAS_QUORUM,
+            invariants::ZK_RAFT_COMMIT_HAS_QUORUM,
+        );
         Member { options, node, wal, peers, timer, checks, service }
     }
 

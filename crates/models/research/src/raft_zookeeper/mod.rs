@@ -1,6 +1,7 @@
 //! ZooKeeper with Raft in place of ZAB. See docs/systems/research-raft-zookeeper.md.
 
 mod election_timer;
+pub mod invariants;
 mod member;
 mod options;
 mod peers;

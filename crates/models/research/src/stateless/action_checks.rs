@@ -3,11 +3,16 @@
 use hadr_core::protocol::action_check::{Checked, require};
 use hadr_etcd::api::{Key, Request, Response};
 
+use crate::stateless::invariants;
+
 /// Other NameNodes write concurrently, so every write needs a comparison of its key.
 pub(super) fn may_send(request: &Request) -> Checked {
     let Request::Txn(txn) = request else { return Ok(()) };
     let is_compared = |key: &Key| txn.compare.iter().any(|(compared, _)| compared == key);
-    require("model/stateless-compares-before-write", txn.writes.iter().all(|it| is_compared(&it.0)))
+    require(
+        invariants::STATELESS_COMPARES_BEFORE_WRITE,
+        txn.writes.iter().all(|it| is_compared(&it.0)),
+    )
 }
 
 /// Either this attempt has committed, or etcd holds the record of an earlier one.
@@ -17,7 +22,7 @@ pub(super) fn may_answer_write(last: &Response, record: Key) -> Checked {
         Response::Conflict(items) => items.iter().any(|item| item.key == record),
         Response::Range { .. } | Response::Events(_) | Response::Healthy => false,
     };
-    require("model/stateless-commits-before-reply", is_committed)
+    require(invariants::STATELESS_COMMITS_BEFORE_REPLY, is_committed)
 }
 
 #[cfg(test)]

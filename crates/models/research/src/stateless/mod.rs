@@ -4,6 +4,7 @@
 
 mod action_checks;
 pub mod existing_data;
+pub mod invariants;
 mod keys;
 mod namenode;
 mod operation;

@@ -6,7 +6,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Process;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::serving_site::representative;
-use hadr_core::model::{Companion, Placed, Population};
+use hadr_core::model::{Companion, Placed, Population, Registry};
 use hadr_hdfs::dual_ingest::HADR_DUAL_INGEST_OTHER;
 use hadr_rdbms::keys::GROUP_NAME;
 
@@ -146,6 +146,7 @@ pub fn add_lease_holder(
     server: Box<dyn Process>,
     placed: &Placed,
     population: &Population,
+    _registry: &Registry,
 ) -> Box<dyn Process> {
     let mut roles = SERVICES.iter().filter(|it| it.is_leased).flat_map(|it| it.entry_points);
     if ![DATABASE, DATANODE].contains(&&*placed.role) && !roles.any(|role| *role == placed.role) {

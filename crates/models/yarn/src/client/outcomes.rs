@@ -10,6 +10,7 @@ use hadr_core::protocol::action_check::require;
 
 use super::{Call, Calls};
 use crate::api::{ClientRequest, ClientResponse};
+use crate::invariants;
 use crate::records::{AppId, AppState, FinalState};
 
 /// The proxy user of the reports on ended jobs.
@@ -39,7 +40,7 @@ impl Outcomes {
 
     pub(super) fn on_new_id(&mut self, id: AppId, ctx: &mut Ctx<'_>) {
         if id.sequence() <= SEQUENCE_MAX {
-            ctx.check(require("model/yarn-application-id-is-new", self.first_ids.insert(id)));
+            ctx.check(require(invariants::YARN_APPLICATION_ID_IS_NEW, self.first_ids.insert(id)));
         }
     }
 
@@ -81,7 +82,7 @@ impl Outcomes {
             && let Ok(ClientResponse::Report(state)) = call.result
             && call.server == server
         {
-            ctx.check(require("model/yarn-keeps-final-state", state == AppState::Ended(end)));
+            ctx.check(require(invariants::YARN_KEEPS_FINAL_STATE, state == AppState::Ended(end)));
         }
     }
 

@@ -2,9 +2,11 @@
 
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
+
 /// `registered_with` and `issuer` identify a ResourceManager's period as the active one.
 pub(super) fn may_start(registered_with: Option<u64>, issuer: u64) -> Checked {
-    require("model/nodemanager-starts-current-containers", registered_with == Some(issuer))
+    require(invariants::NODEMANAGER_STARTS_CURRENT_CONTAINERS, registered_with == Some(issuer))
 }
 
 #[cfg(test)]

@@ -3,6 +3,8 @@
 use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
+
 #[derive(Clone, Default)]
 pub(super) struct ActionChecks {
     neutral: Option<Timer>,
@@ -32,23 +34,23 @@ impl ActionChecks {
 
     pub(super) const fn on_neutral_too_long(&mut self, is_active: bool) -> Checked {
         self.neutral = None;
-        require("model/resourcemanager-needs-zookeeper", !is_active)
+        require(invariants::RESOURCEMANAGER_NEEDS_ZOOKEEPER, !is_active)
     }
 
     /// Another ResourceManager may own the store, so this one's state is no longer the stored one.
     pub(super) const fn on_store_failed(has_ha: bool, is_stepping_down: bool) -> Checked {
-        require("model/resourcemanager-stops-when-fenced", !has_ha || is_stepping_down)
+        require(invariants::RESOURCEMANAGER_STOPS_WHEN_FENCED, !has_ha || is_stepping_down)
     }
 
     pub(super) fn on_promotion_failed(&self, is_active: bool) -> Checked {
-        require("model/resourcemanager-fails-to-standby", !is_active)?;
-        require("model/resourcemanager-retries-promotion", self.has_error)
+        require(invariants::RESOURCEMANAGER_FAILS_TO_STANDBY, !is_active)?;
+        require(invariants::RESOURCEMANAGER_RETRIES_PROMOTION, self.has_error)
     }
 }
 
 /// Two ApplicationMasters of one application would both run its tasks and commit its output.
 pub(super) const fn may_serve_attempt(attempt: u8, latest: u8) -> Checked {
-    require("model/resourcemanager-serves-latest-attempt", attempt == latest)
+    require(invariants::RESOURCEMANAGER_SERVES_LATEST_ATTEMPT, attempt == latest)
 }
 
 #[cfg(test)]

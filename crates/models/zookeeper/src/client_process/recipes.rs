@@ -6,10 +6,7 @@ use hadr_core::engine::random::rng::below;
 use hadr_core::protocol::action_check::{Checked, require};
 
 use crate::api::{ZkAnswer, ZkError, ZkRequest, ZkResult, ZnodePath};
-
-const WATCH_FIRST: &str = "model/zk-watch-precedes-data";
-const VERSION_MATCHES: &str = "model/zk-update-matches-version";
-const SEQUENCE_INCREASES: &str = "model/zk-sequence-increases";
+use crate::invariants;
 
 /// An operation of `zk-shared`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,17 +86,20 @@ impl SessionChecks {
                 if *watch {
                     self.watched.insert(path.clone(), stat.mzxid);
                 }
-                require(WATCH_FIRST, watched.is_none_or(|mzxid| mzxid == stat.mzxid))
+                require(
+                    invariants::ZK_WATCH_PRECEDES_DATA,
+                    watched.is_none_or(|mzxid| mzxid == stat.mzxid),
+                )
             }
             (ZkRequest::GetData { path, .. }, Err(ZkError::NoNode)) => {
-                require(WATCH_FIRST, !self.watched.contains_key(path))
+                require(invariants::ZK_WATCH_PRECEDES_DATA, !self.watched.contains_key(path))
             }
             (ZkRequest::SetData { version: Some(expected), .. }, Ok(ZkAnswer::Stat(stat))) => {
-                require(VERSION_MATCHES, stat.version == expected + 1)
+                require(invariants::ZK_UPDATE_MATCHES_VERSION, stat.version == expected + 1)
             }
             (ZkRequest::Create { mode, .. }, Ok(ZkAnswer::Created(name))) if mode.sequential => {
                 let last = self.last_sequential.replace(name.clone());
-                require(SEQUENCE_INCREASES, last.is_none_or(|last| last < *name))
+                require(invariants::ZK_SEQUENCE_INCREASES, last.is_none_or(|last| last < *name))
             }
             (_, _) => Ok(()),
         }
@@ -119,8 +119,14 @@ mod tests {
             |mzxid| Ok(ZkAnswer::Data(ZnodeData::default(), ZnodeStat { mzxid, ..<_>::default() }));
         assert_eq!(checks.on_response(&read, &data(5)), Ok(()));
         assert_eq!(checks.on_response(&read, &data(5)), Ok(()));
-        assert_eq!(checks.clone().on_response(&read, &data(6)), Err(WATCH_FIRST));
-        assert_eq!(checks.on_response(&read, &Err(ZkError::NoNode)), Err(WATCH_FIRST));
+        assert_eq!(
+            checks.clone().on_response(&read, &data(6)),
+            Err(invariants::ZK_WATCH_PRECEDES_DATA)
+        );
+        assert_eq!(
+            checks.on_response(&read, &Err(ZkError::NoNode)),
+            Err(invariants::ZK_WATCH_PRECEDES_DATA)
+        );
         checks.on_watch_event(&path);
         assert_eq!(checks.on_response(&read, &data(6)), Ok(()));
     }
@@ -134,12 +140,12 @@ mod tests {
             let stat = ZnodeStat { version, ..ZnodeStat::default() };
             checks.on_response(&update, &Ok(ZkAnswer::Stat(stat)))
         });
-        assert_eq!(results, [Ok(()), Err(VERSION_MATCHES)]);
+        assert_eq!(results, [Ok(()), Err(invariants::ZK_UPDATE_MATCHES_VERSION)]);
 
         let mode = ZnodeMode { ephemeral: true, sequential: true };
         let create = ZkRequest::Create { path, data, mode };
         let results = ["/a03", "/a10", "/a10"]
             .map(|name| checks.on_response(&create, &Ok(ZkAnswer::Created(name.into()))));
-        assert_eq!(results, [Ok(()), Ok(()), Err(SEQUENCE_INCREASES)]);
+        assert_eq!(results, [Ok(()), Ok(()), Err(invariants::ZK_SEQUENCE_INCREASES)]);
     }
 }

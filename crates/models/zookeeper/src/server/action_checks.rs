@@ -3,16 +3,11 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::zab::{
     Effect, Epoch, Input, Link, Machine, Peer, Settings, Sid, Ticket, ToLeader, ToLearner, Voters,
     WriteKind, Zxid,
 };
-
-const ELECTION_QUORUM: &str = "model/zab-election-has-quorum";
-const EPOCH_QUORUM: &str = "model/zab-epoch-has-quorum";
-const COMMIT_QUORUM: &str = "model/zab-commit-has-quorum";
-const EPOCH_DURABLE: &str = "model/zab-epoch-is-durable";
-const FOLLOWS_LEADER: &str = "model/zab-follower-waits-for-leader";
 
 /// What one server has sent to this leader.
 #[derive(Clone, Copy, Default)]
@@ -131,13 +126,18 @@ impl ActionChecks {
             }
             Effect::ToLeader(ToLeader::AckEpoch { .. }) => {
                 let epoch = self.reign.proposed_epoch;
-                require(EPOCH_DURABLE, std::mem::replace(&mut self.promised, epoch) <= epoch)?;
+                require(
+                    invariants::ZAB_EPOCH_IS_DURABLE,
+                    std::mem::replace(&mut self.promised, epoch) <= epoch,
+                )?;
                 self.check_durable(WriteKind::AcceptedEpoch, epoch)
             }
             Effect::ToLeader(ToLeader::Ack { zxid }) if zxid.counter() == 0 => {
                 self.check_durable(WriteKind::CurrentEpoch, self.reign.proposed_epoch)
             }
-            Effect::Follows(_) => require(FOLLOWS_LEADER, self.reign.is_up_to_date),
+            Effect::Follows(_) => {
+                require(invariants::ZAB_FOLLOWER_WAITS_FOR_LEADER, self.reign.is_up_to_date)
+            }
             Effect::Committed { ref logged, .. } => {
                 self.on_commit(logged.zxid, M::reconfig(&logged.txn), settings)
             }
@@ -150,12 +150,18 @@ impl ActionChecks {
         // A reconfiguration can designate a leader without an election.
         let Some(mut votes) = self.votes.take() else { return Ok(()) };
         let voters = votes.remove(&leader).unwrap_or_default();
-        require(ELECTION_QUORUM, self.is_quorum(settings, |sid| voters.contains(&sid)))
+        require(
+            invariants::ZAB_ELECTION_HAS_QUORUM,
+            self.is_quorum(settings, |sid| voters.contains(&sid)),
+        )
     }
 
     fn on_commit(&mut self, zxid: Zxid, next: Option<Voters>, settings: &Settings) -> Checked {
         if !self.reign.leads {
-            return require(FOLLOWS_LEADER, zxid <= self.reign.committed);
+            return require(
+                invariants::ZAB_FOLLOWER_WAITS_FOR_LEADER,
+                zxid <= self.reign.committed,
+            );
         }
         let has_logged = |sid| self.reign.support.get(&sid).is_some_and(|peer| zxid <= peer.logged);
         let mut has_quorum = self.is_quorum(settings, has_logged);
@@ -163,16 +169,19 @@ impl ActionChecks {
             self.voters = next;
             has_quorum &= self.is_quorum(settings, has_logged);
         }
-        require(COMMIT_QUORUM, has_quorum)
+        require(invariants::ZAB_COMMIT_HAS_QUORUM, has_quorum)
     }
 
     fn check_epoch(&self, settings: &Settings, agrees: impl Fn(&Support) -> bool) -> Checked {
         let counts = |sid| sid == settings.me || self.reign.support.get(&sid).is_some_and(&agrees);
-        require(EPOCH_QUORUM, !self.reign.leads || self.is_quorum(settings, counts))
+        require(
+            invariants::ZAB_EPOCH_HAS_QUORUM,
+            !self.reign.leads || self.is_quorum(settings, counts),
+        )
     }
 
     fn check_durable(&self, file: WriteKind, epoch: Option<Epoch>) -> Checked {
-        require(EPOCH_DURABLE, epoch <= self.durable.get(&file).copied())
+        require(invariants::ZAB_EPOCH_IS_DURABLE, epoch <= self.durable.get(&file).copied())
     }
 
     /// Deliberately shares no code with the protocol's quorum verifiers.
@@ -253,7 +262,10 @@ mod tests {
             let votes = Some([(Sid(2), voters.map(Sid).to_vec())].into());
             ActionChecks { votes, ..ActionChecks::default() }.on_elected(Sid(2), &five())
         };
-        assert_eq!([elect([1, 2, 5]), elect([1, 2, 6])], [Ok(()), Err(ELECTION_QUORUM)]);
+        assert_eq!(
+            [elect([1, 2, 5]), elect([1, 2, 6])],
+            [Ok(()), Err(invariants::ZAB_ELECTION_HAS_QUORUM)]
+        );
     }
 
     #[test]
@@ -265,7 +277,10 @@ mod tests {
             receive(&mut checks, from, ToLeader::AckEpoch { current_epoch, last_zxid });
             checks.on_effect::<DataTree>(&Effect::WriteCurrentEpoch(EPOCH, ticket), &five())
         });
-        assert_eq!(results, [Err(EPOCH_QUORUM), Err(EPOCH_QUORUM), Ok(())]);
+        assert_eq!(
+            results,
+            [Err(invariants::ZAB_EPOCH_HAS_QUORUM), Err(invariants::ZAB_EPOCH_HAS_QUORUM), Ok(())]
+        );
     }
 
     #[test]
@@ -274,11 +289,14 @@ mod tests {
         for from in [2, 3, 3] {
             receive(&mut checks, from, ToLeader::Ack { zxid });
         }
-        assert_eq!(checks.on_commit(zxid, None, &five()), Err(COMMIT_QUORUM));
+        assert_eq!(checks.on_commit(zxid, None, &five()), Err(invariants::ZAB_COMMIT_HAS_QUORUM));
         checks.on_logged(Sid(1), zxid);
         assert_eq!(checks.on_commit(zxid, None, &five()), Ok(()));
         checks.voters = Some(Voters(0b00111));
-        assert_eq!(checks.on_commit(zxid, Some(Voters(0b11100)), &five()), Err(COMMIT_QUORUM));
+        assert_eq!(
+            checks.on_commit(zxid, Some(Voters(0b11100)), &five()),
+            Err(invariants::ZAB_COMMIT_HAS_QUORUM)
+        );
     }
 
     #[test]
@@ -292,13 +310,16 @@ mod tests {
             checks.on_input::<DataTree>(&Input::Written(ticket, succeeded));
             checks.on_effect::<DataTree>(&Effect::ToLeader(promise), &five())
         });
-        assert_eq!(results, [Err(EPOCH_DURABLE), Ok(())]);
+        assert_eq!(results, [Err(invariants::ZAB_EPOCH_IS_DURABLE), Ok(())]);
     }
 
     #[test]
     fn follower_applies_only_after_commit() {
         let (mut checks, zxid) = (in_role_under(2), Zxid::of(EPOCH, 1));
-        assert_eq!(checks.on_commit(zxid, None, &five()), Err(FOLLOWS_LEADER));
+        assert_eq!(
+            checks.on_commit(zxid, None, &five()),
+            Err(invariants::ZAB_FOLLOWER_WAITS_FOR_LEADER)
+        );
         checks.on_input::<DataTree>(&Input::LeaderPacket(ToLearner::Commit { zxid }));
         assert_eq!(checks.on_commit(zxid, None, &five()), Ok(()));
     }

@@ -4,9 +4,8 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::protocol::action_check::{Checked, require};
 
+use crate::invariants;
 use crate::protocol::state_machine::{SessionId, SessionTxn, Txn};
-
-const FULL_TIMEOUT: &str = "model/zk-session-gets-full-timeout";
 
 /// The earliest expiry of each open session, in milliseconds like the leader's clock.
 #[derive(Clone, Default)]
@@ -38,7 +37,10 @@ impl ExpiryCheck {
     }
 
     pub(super) fn on_expiry(&mut self, session: SessionId, now: Monotonic) -> Checked {
-        require(FULL_TIMEOUT, self.0.remove(&session) <= Some(millis(now)))
+        require(
+            invariants::ZK_SESSION_GETS_FULL_TIMEOUT,
+            self.0.remove(&session) <= Some(millis(now)),
+        )
     }
 }
 
@@ -53,6 +55,6 @@ mod tests {
         let mut check = ExpiryCheck::new(&[(silent, timeout), (active, timeout)], at(0));
         check.on_contact(active, timeout, at(1));
         assert_eq!(check.on_expiry(silent, at(10)), Ok(()));
-        assert_eq!(check.on_expiry(active, at(10)), Err(FULL_TIMEOUT));
+        assert_eq!(check.on_expiry(active, at(10)), Err(invariants::ZK_SESSION_GETS_FULL_TIMEOUT));
     }
 }

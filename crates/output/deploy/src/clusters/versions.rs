@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::model::Registry;
 use hadr_plan::estate::Configuration;
 
 use super::ClusterSetting;
@@ -28,7 +27,7 @@ pub(super) fn simulated(
     settings: &[ClusterSetting],
     own: &Configuration,
 ) -> Vec<String> {
-    let registry = Registry::builtin();
+    let registry = hadr_integrations::registry();
     let has_group_replication = settings.iter().any(|it| it.key == "group_replication_group_name");
     let profile = |section: &str| {
         // MariaDB, which is the default, has no Group Replication.

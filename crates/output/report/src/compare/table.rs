@@ -7,7 +7,6 @@ use hadr_campaign::summary::{
     ServiceSummary, Share, Summary, graded,
 };
 use hadr_core::engine::time::SimDuration;
-use hadr_runner::record::ServiceRecord;
 use hadr_text::{plural, rounded};
 
 use super::annotate;
@@ -191,7 +190,7 @@ pub(crate) fn percent(sign: &str, share: f64) -> String {
 fn rpo(service: &ServiceSummary) -> Entry {
     let censored = service.rpo_censored;
     match service.rpo.max {
-        None if ServiceRecord::writes_without_audit(&service.name) => {
+        None if service.writes_without_audit => {
             Entry { value: "?".into(), beneath: "not measured".into(), ink: Some(Ink::Doubt) }
         }
         None => plain(NO_VALUE),

@@ -18,6 +18,7 @@ use crate::api::stream_transfer::{
     OpenBlock, Packet, PipelineStage, STREAM_PORT, StreamMessage, StreamTransfer,
 };
 use crate::datanode::{Node, tags};
+use crate::invariants;
 
 #[derive(Clone, Debug)]
 pub(super) struct Receiver {
@@ -183,7 +184,7 @@ impl Node {
             let Some(replica) = self.replicas.streams.replicas.get_mut(&open.block) else { return };
             // Otherwise a lease recovery may already have fixed a shorter length.
             ctx.invariant(
-                "model/datanode-acknowledges-current-writer",
+                invariants::DATANODE_ACKNOWLEDGES_CURRENT_WRITER,
                 replica.recovery_id == 0 && replica.generation == open.new_generation,
             );
             let acknowledged =

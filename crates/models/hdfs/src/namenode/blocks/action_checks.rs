@@ -9,12 +9,10 @@ use crate::api::data_transfer::Allocated;
 use crate::api::datanode_protocol::{
     DatanodeCommand, DatanodeResponse, Event, ReplicaState, Reported,
 };
+use crate::invariants;
 use crate::protocol::namenode::blocks::datanodes::DatanodeId;
 use crate::protocol::namenode::blocks::stored::StoredBlock;
 use crate::protocol::namenode::transition::HaState;
-
-const ONLY_ACTIVE: &str = "model/only-active-commands-datanodes";
-const SPARE_REPLICAS: &str = "model/namenode-deletes-spare-replicas";
 
 /// What one DataNode has reported without receiving an error.
 #[derive(Clone, Default)]
@@ -68,12 +66,15 @@ impl ActionChecks {
         block: Option<&StoredBlock>,
         live: impl Iterator<Item = DatanodeId>,
     ) -> Checked {
-        require(ONLY_ACTIVE, state == HaState::Active)?;
+        require(invariants::ONLY_ACTIVE_COMMANDS_DATANODES, state == HaState::Active)?;
         let Some(block) = block else { return Ok(()) };
         let others = Vec::from_iter(live.filter(|holder| *holder != at));
         let confirmed = others.iter().filter(|holder| self.0[holder.index()].is_current).count();
         let is_excess = usize::from(block.replication) <= confirmed;
-        require(SPARE_REPLICAS, is_excess || !others.is_empty() && !self.has_valid(at, copy, block))
+        require(
+            invariants::NAMENODE_DELETES_SPARE_REPLICAS,
+            is_excess || !others.is_empty() && !self.has_valid(at, copy, block),
+        )
     }
 }
 
@@ -88,7 +89,7 @@ pub(super) fn heartbeat(
     };
     let acts = commands.iter().any(|command| *command != DatanodeCommand::Register);
     let is_wrong = if state == HaState::Active { acts && in_safe_mode } else { acts || *claims };
-    require(ONLY_ACTIVE, !is_wrong)
+    require(invariants::ONLY_ACTIVE_COMMANDS_DATANODES, !is_wrong)
 }
 
 #[cfg(test)]
@@ -106,8 +107,14 @@ mod tests {
         let delete = || DatanodeCommand::Invalidate(vec![Allocated::default()]);
         assert_eq!(check(DatanodeCommand::Register, HaState::Standby, false), Ok(()));
         assert_eq!(check(delete(), HaState::Active, false), Ok(()));
-        assert_eq!(check(delete(), HaState::Standby, false), Err(ONLY_ACTIVE));
-        assert_eq!(check(delete(), HaState::Active, true), Err(ONLY_ACTIVE));
+        assert_eq!(
+            check(delete(), HaState::Standby, false),
+            Err(invariants::ONLY_ACTIVE_COMMANDS_DATANODES)
+        );
+        assert_eq!(
+            check(delete(), HaState::Active, true),
+            Err(invariants::ONLY_ACTIVE_COMMANDS_DATANODES)
+        );
     }
 
     #[test]
@@ -123,8 +130,11 @@ mod tests {
         let replica = Reported { copy: copy(7), state: ReplicaState::Finalized };
         (0..3).for_each(|from| checks.on_full_report(DatanodeId(from), [replica].into()));
         assert_eq!([delete(&checks, 7, 3), delete(&checks, 6, 2)], [Ok(()); 2]);
-        assert_eq!([delete(&checks, 7, 2), delete(&checks, 6, 1)], [Err(SPARE_REPLICAS); 2]);
+        assert_eq!(
+            [delete(&checks, 7, 2), delete(&checks, 6, 1)],
+            [Err(invariants::NAMENODE_DELETES_SPARE_REPLICAS); 2]
+        );
         checks.on_promotion();
-        assert_eq!(delete(&checks, 7, 3), Err(SPARE_REPLICAS));
+        assert_eq!(delete(&checks, 7, 3), Err(invariants::NAMENODE_DELETES_SPARE_REPLICAS));
     }
 }

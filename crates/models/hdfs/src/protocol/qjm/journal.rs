@@ -17,6 +17,7 @@ pub use super::journal_types::{
 };
 use super::segments::{LogFile, Segments};
 use super::{Answer, Call, Epoch, Refusal, RequestInfo, TxId};
+use crate::invariants;
 
 /// How the current call continues once its I/O completes.
 #[derive(Clone, Debug)]
@@ -313,7 +314,7 @@ impl<E: Clone> Journal<E> {
     }
 
     fn promise(&mut self, epoch: Epoch, out: &mut impl Sink<Effect<E>>) {
-        out.invariant("model/qjm-promise-never-retreats", self.promised <= epoch);
+        out.invariant(invariants::QJM_PROMISE_NEVER_RETREATS, self.promised <= epoch);
         self.promised = epoch;
         self.serial = None; // a new writer counts from 0 again
     }
@@ -374,7 +375,7 @@ impl<E: Clone> Journal<E> {
             }
         };
 
-        out.invariant("model/qjm-batch-in-its-segment", segment == batch.position.segment);
+        out.invariant(invariants::QJM_BATCH_IN_ITS_SEGMENT, segment == batch.position.segment);
         let first = batch.position.first;
         let count = batch.edits.len() as u64;
         let last = first.last_of(count).expect("the batch is not empty");

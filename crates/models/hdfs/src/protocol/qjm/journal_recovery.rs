@@ -8,6 +8,7 @@ use hadr_core::protocol::Sink;
 use super::journal::{Accepted, Continuation, Effect, Journal, answer, refuse};
 use super::segments::LogFile;
 use super::{Answer, Epoch, Prepared, Refusal, SegmentState, TxId};
+use crate::invariants;
 
 impl<E: Clone> Journal<E> {
     /// `newEpoch`.
@@ -238,7 +239,7 @@ impl<E: Clone> Journal<E> {
         self.accepted.insert(start, accepted);
         if let Some(edits) = downloaded {
             let is_open = self.open.is_some_and(|open| open.start == start);
-            out.invariant("model/qjm-replaces-no-open-file", !is_open);
+            out.invariant(invariants::QJM_REPLACES_NO_OPEN_FILE, !is_open);
             self.downloads.remove(&(start, epoch));
             self.segments.put(LogFile { start, edits, in_progress: true });
             out.ask(Effect::TakeDownload { start, epoch });

@@ -16,6 +16,7 @@ use super::channel::{Channel, Event, Failure, Task};
 use super::quorum_call::{QuorumCall, Thresholds, Verdict};
 use super::recovery::{self, Assertion, Choice, Rank};
 use super::{Answer, Call, Epoch, LoggerId, Prepared, SegmentState, TxId};
+use crate::invariants;
 
 /// The writer decisions that an injected bug can replace.
 #[derive(Clone, Copy, Debug)]
@@ -596,7 +597,10 @@ impl<E: Clone> Writer<E> {
             Ok(None) => return fail(QuorumFailure::Assertion(Assertion::NobodyHasIt), out),
             Ok(Some(choice)) => choice,
         };
-        out.invariant("model/qjm-recovers-what-it-asked-for", choice.segment.start == requested);
+        out.invariant(
+            invariants::QJM_RECOVERS_WHAT_IT_ASKED_FOR,
+            choice.segment.start == requested,
+        );
         let from = self.settings.loggers[choice.from.index()];
         out.ask(Effect::Step(Step::AcceptSent));
         let task = |_| Task::AcceptRecovery { segment: choice.segment, from };

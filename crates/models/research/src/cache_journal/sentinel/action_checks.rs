@@ -4,7 +4,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::protocol::action_check::{Checked, require};
 
-const HAS_MAJORITY: &str = "model/sentinel-promotes-with-majority";
+use crate::cache_journal::invariants;
 
 /// The latest epoch in which each other Sentinel voted for this one.
 #[derive(Clone, Default)]
@@ -17,7 +17,7 @@ impl ActionChecks {
 
     pub(super) fn on_promotion(&self, epoch: u64, sentinels: usize) -> Checked {
         let votes = 1 + self.0.values().filter(|voted| **voted == epoch).count();
-        require(HAS_MAJORITY, sentinels < 2 * votes)
+        require(invariants::SENTINEL_PROMOTES_WITH_MAJORITY, sentinels < 2 * votes)
     }
 }
 
@@ -31,6 +31,13 @@ mod tests {
         checks.on_vote(ProcessId(1), 1);
         let results =
             [(1, 3), (2, 3), (1, 4)].map(|(epoch, size)| checks.on_promotion(epoch, size));
-        assert_eq!(results, [Ok(()), Err(HAS_MAJORITY), Err(HAS_MAJORITY)]);
+        assert_eq!(
+            results,
+            [
+                Ok(()),
+                Err(invariants::SENTINEL_PROMOTES_WITH_MAJORITY),
+                Err(invariants::SENTINEL_PROMOTES_WITH_MAJORITY)
+            ]
+        );
     }
 }

@@ -11,10 +11,11 @@ use super::super::journal::{
 use super::super::segments::LogFile;
 use super::super::{Call, Epoch, Reply, SegmentState, TxId};
 use super::NAMESPACE;
+use crate::invariants;
 
 /// Invariants that injected bugs break early. The schedule continues so that the consequences show.
 const TOLERATED_INVARIANTS: [&str; 2] =
-    ["model/qjm-batch-in-its-segment", "model/qjm-replaces-no-open-file"];
+    [invariants::QJM_BATCH_IN_ITS_SEGMENT, invariants::QJM_REPLACES_NO_OPEN_FILE];
 
 /// An in-progress log file, and how many of its edits survive a power loss.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

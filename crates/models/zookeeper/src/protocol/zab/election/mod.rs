@@ -15,6 +15,7 @@ use super::oracle::Oracle;
 use super::rules::{self, Rules};
 use super::types::{Ballot, Epoch, Notification, PeerState, Round, Settings, Sid, Vote, Zxid};
 use super::verifier::{QuorumVerifier, Views};
+use crate::invariants;
 
 /// `finalizeWait`: how long to wait for a better vote after reaching a quorum.
 pub const FINALIZE_WAIT: SimDuration = SimDuration::from_millis(200);
@@ -301,7 +302,7 @@ impl Election {
         self.outofelection.insert(n.from, theirs);
         if self.settled_by(&self.outofelection, &theirs) {
             let follows = n.ballot.leader != self.me;
-            out.invariant("model/zab-leads-in-its-round", follows || n.round == self.round);
+            out.invariant(invariants::ZAB_LEADS_IN_ITS_ROUND, follows || n.round == self.round);
             self.round = n.round;
             return self.done(n.ballot, out);
         }

@@ -1,6 +1,7 @@
 //! Tests of one server's election transitions, driven by scripted notifications.
 
 use super::*;
+use crate::invariants;
 use crate::protocol::zab::bugs::BUGS;
 use crate::protocol::zab::verifier::QuorumVerifier;
 
@@ -247,7 +248,7 @@ fn restarted_leader_ignores_stale_followers() {
         (elected(&out.effects), out.broken)
     };
     assert_eq!(leads(Rules::V3_9), (None, vec![]));
-    let buggy = (Some(1), vec!["model/zab-leads-in-its-round"]);
+    let buggy = (Some(1), vec![invariants::ZAB_LEADS_IN_ITS_ROUND]);
     assert_eq!(leads(with_bug("ZOOKEEPER-1514")), buggy);
 }
 

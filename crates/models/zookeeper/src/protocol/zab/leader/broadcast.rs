@@ -8,6 +8,7 @@ use hadr_core::mutation;
 
 use super::syncing::queue_packet;
 use super::{Leader, Phase, Proposal};
+use crate::invariants;
 use crate::protocol::zab::core::{Core, Turn};
 use crate::protocol::zab::interface::{Logged, Machine, StepDownReason, ToLearner};
 use crate::protocol::zab::reconfig::proposed_config;
@@ -108,7 +109,7 @@ impl<M: Machine> Leader<M> {
             return;
         }
         let first = self.outstanding.first_key_value().map(|(zxid, _)| *zxid);
-        turn.out.invariant("model/zab-commit-in-order", first == Some(zxid));
+        turn.out.invariant(invariants::ZAB_COMMIT_IN_ORDER, first == Some(zxid));
         let proposal = self.outstanding.remove(&zxid).expect("the proposal is outstanding");
         self.last_committed = zxid;
         let logged = Logged { zxid, txn: proposal.txn };
