@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<configuration>
+  <property>
+    <name>fs.defaultFS</name>
+    <value>hdfs://warehouse</value>
+  </property>
+  <property>
+    <name>ha.zookeeper.quorum</name>
+    <value>master1:2181,master2:2181,master3:2181</value>
+  </property>
+  <property>
+    <name>ha.zookeeper.session-timeout.ms</name>
+    <value>120000</value>
+  </property>
+  <property>
+    <name>net.topology.script.file.name</name>
+    <value>/etc/hadoop/conf/topology.sh</value>
+  </property>
+</configuration>

@@ -1,0 +1,52 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<configuration>
+  <property>
+    <name>dfs.nameservices</name>
+    <value>warehouse</value>
+  </property>
+  <property>
+    <name>dfs.ha.namenodes.warehouse</name>
+    <value>nn1,nn2</value>
+  </property>
+  <property>
+    <name>dfs.namenode.rpc-address.warehouse.nn1</name>
+    <value>master1:8020</value>
+  </property>
+  <property>
+    <name>dfs.namenode.rpc-address.warehouse.nn2</name>
+    <value>master2:8020</value>
+  </property>
+  <property>
+    <name>dfs.namenode.shared.edits.dir</name>
+    <value>qjournal://master1:8485;master2:8485;master3:8485/warehouse</value>
+  </property>
+  <property>
+    <name>dfs.namenode.name.dir</name>
+    <value>/data/namenode</value>
+  </property>
+  <property>
+    <name>dfs.journalnode.edits.dir</name>
+    <value>/data/journal</value>
+  </property>
+  <property>
+    <name>dfs.datanode.data.dir</name>
+    <value>/data/datanode</value>
+  </property>
+  <property>
+    <name>dfs.client.failover.proxy.provider.warehouse</name>
+    <value>org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider</value>
+  </property>
+  <property>
+    <name>dfs.ha.automatic-failover.enabled</name>
+    <value>true</value>
+  </property>
+  <property>
+    <name>dfs.ha.fencing.methods</name>
+    <value>sshfence
+shell(/bin/true)</value>
+  </property>
+  <property>
+    <name>dfs.ha.fencing.ssh.private-key-files</name>
+    <value>/home/hdfs/.ssh/id_rsa</value>
+  </property>
+</configuration>
