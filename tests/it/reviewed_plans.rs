@@ -109,3 +109,42 @@ fn a_partition_has_the_targets_of_a_site_loss() {
     let (_, text, plan) = planned(&estate("accepted-loss"));
     assert_eq!(plan["added_annual_cost"], 0, "{text}");
 }
+
+/// Kudu's third site is in production's region, whose loss leaves the standby's database alone.
+#[test]
+#[ignore = "run by .ci/run: simulates a warehouse in five designs"]
+fn a_metro_warehouse_has_a_definite_result_in_each_design() {
+    let folder = Folder::new();
+    folder.file("e.toml", &estate("metro-warehouse"));
+    let (status, text) = folder.run("compare e.toml --runs 1 --out table");
+    assert_eq!(status, 0, "{text}");
+    assert!(text.starts_with("A metro pair with a remote standby"), "{text}");
+
+    let summary: Value = serde_json::from_str(&folder.read("table/summary.json")).unwrap();
+    let rows = summary["assessment"]["designs"].as_array().unwrap();
+    let verdicts = rows.iter().map(|row| json!([row["architecture"], row["verdict"]]));
+    let expected = json!([
+        ["today", "missed"],
+        ["cold-standby", "missed"],
+        ["warm-standby", "missed"],
+        ["active-active", "missed"],
+        ["metro-pair", "provisionally-met"],
+        ["three-cities", "provisionally-met"],
+    ]);
+    assert_eq!(Value::from_iter(verdicts), expected, "{text}");
+}
+
+#[test]
+#[ignore = "run by .ci/long plans"]
+fn a_metro_warehouse_gets_a_metro_pair_and_a_remote_standby() {
+    let (folder, text, plan) = planned(&estate("metro-warehouse"));
+    let warehouse = &plan["applications"][0];
+    let sites = [&warehouse["partner_site"], &warehouse["standby"]["site"]];
+    assert_eq!(sites, ["metro", "remote"], "{text}");
+
+    // The real promotion ends the wait for a replica, as the simulated one does.
+    let runbook = folder.read("out/runbook.md");
+    assert!(runbook.contains("warehouse-standby/on database bin/database promote"));
+    let script = folder.read("out/build/warehouse-standby/bin/database");
+    assert!(script.contains("rpl_semi_sync_master_enabled = OFF, GLOBAL read_only = OFF"));
+}

@@ -215,14 +215,23 @@ fn promotes_lagging_replica(plan: &Plan<'_>) -> bool {
 
 /// How long the first commit of a promoted server can wait if no replica is left.
 fn last_replica_wait(plan: &Plan<'_>) -> Option<SimDuration> {
-    let waits = replica_sets(plan).into_iter().filter_map(|(primary, replicas)| {
-        let servers = [&[primary], &replicas[..]].concat();
-        let leaves_one = plan.fails_while_active(primary)
-            && plan.hits_at_least(&servers, replicas.len(), is_failure);
-        let waiting = replicas.iter().filter(|it| is_on(plan, it, keys::SEMI_SYNC_ENABLED));
-        waiting.map(|it| plan.setting(it, keys::SEMI_SYNC_TIMEOUT)).max().filter(|_| leaves_one)
-    });
-    waits.max().filter(|_| can_promote(plan))
+    let mut waits = Vec::new();
+    for (primary, replicas) in replica_sets(plan) {
+        if !can_promote(plan) || !plan.fails_while_active(primary) {
+            continue;
+        }
+
+        // The wait is that of the promoted server's own settings.
+        let can_be_last = |survivor: &&ProcessSpec| {
+            let servers = replicas.iter().copied().chain([primary]);
+            let others = Vec::from_iter(servers.filter(|server| server.name != survivor.name));
+            plan.hits_at_least(&others, others.len(), is_failure)
+        };
+        let survivors = replicas.iter().copied().filter(can_be_last);
+        let waiting = survivors.filter(|survivor| is_on(plan, survivor, keys::SEMI_SYNC_ENABLED));
+        waits.extend(waiting.map(|survivor| plan.setting(survivor, keys::SEMI_SYNC_TIMEOUT)));
+    }
+    waits.into_iter().max().filter(|wait| !wait.is_zero())
 }
 
 /// A missing member matters only if the group needs it for a majority.

@@ -153,6 +153,12 @@ fn mysql_promotions() {
     let two = MYSQL.set("topology.roles.database-manager=1").fault("kill", PRIMARY, "never");
     let semi_sync = two.set("config.mysql.rpl_semi_sync_master_enabled=ON");
     semi_sync.warns("can block", &[two.clone(), semi_sync.set("topology.roles.database.count=3")]);
+
+    // Only the settings of the server that is left decide.
+    let exempt =
+        |server| semi_sync.set(&format!("override.{server}.rpl_semi_sync_master_timeout=0"));
+    exempt("db1").warns("can block", &[exempt("db2")]);
+
     let three = two
         .set("topology.roles.database.count=3")
         .set("config.mysql.DelayMasterPromotionIfSQLThreadNotUpToDate=true");

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use hadr_core::engine::time::SimDuration;
 use toml_edit::{Item, Table, Value, value};
 
+use super::database::failover_candidates;
 use super::layout::{insert_explained, parent_table, remarked};
 use super::topology::user_groups;
 use super::{DesignParams, Home, System, Systems, Timeouts};
@@ -471,7 +472,7 @@ pub(super) fn add_overrides(document: &mut Table, design: &DesignParams<'_>) {
                 "Otherwise a monitor that is cut off from a healthy site would move its users.";
             insert_explained(&mut keys, "hadr.site-failover.second-opinion", true.into(), why);
         } else if order == orders[0] && shape.systems.has(System::Metastore) {
-            keys["hadr.site-failover.databases"] = value("db2,db3");
+            keys["hadr.site-failover.databases"] = value(failover_candidates(shape));
         }
         overrides[&format!("operations{}", index + 1)] = keys.into();
     }

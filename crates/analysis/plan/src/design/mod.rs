@@ -4,6 +4,7 @@
 //! other file, so that a user can read and edit it by itself.
 
 mod config;
+mod database;
 mod layout;
 mod procedure;
 mod real_keys;
@@ -196,6 +197,7 @@ impl DesignParams<'_> {
         topology::add_topology(&mut document, self);
         config::add_sections(&mut document, self);
         config::add_overrides(&mut document, self);
+        database::add_overrides(&mut document, self);
         topology::prefer_first_balancers(&mut document, self);
         procedure::add_runbook(&mut document, self);
         document
