@@ -36,6 +36,8 @@ pub(crate) struct Grid {
     pub(crate) commands: Vec<String>,
     pub(crate) designs: Vec<LoadedDesign>,
     pub(crate) disasters: Vec<Disaster>,
+    /// By disaster.
+    pub(crate) disaster_files: Vec<String>,
     /// A likely mistake in the input that does not prevent the comparison.
     pub(crate) warning: Option<String>,
 }
@@ -173,9 +175,10 @@ impl Grid {
             };
             commands.push(run_command(&design.scenario, &design.file, None, &sets));
         }
-        let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();
+        let (disasters, disaster_files) =
+            disasters.into_iter().map(|(disaster, file)| (disaster, file.clone())).unzip();
         let plan = Plan { cells, root: spec.seed, runs: spec.runs };
-        Ok(Grid { plan, scenarios, commands, designs, disasters, warning })
+        Ok(Grid { plan, scenarios, commands, designs, disasters, disaster_files, warning })
     }
 
     /// The mode of each cell, or `None` if its disaster is not applicable.

@@ -7,6 +7,7 @@ use hadr_campaign::summary::{CellSummary, ExampleSeeds};
 use hadr_campaign::{Batch, Timelines};
 use hadr_check::{CheckReport, Origin};
 use hadr_recovery::layout::{Layout, replication_links};
+use hadr_report::compare::page::description;
 use hadr_report::compare::results::{CompareResults, PageInputs};
 use hadr_runner::Record;
 use hadr_scenario::{Document, FileReader, Loaded, Vocabulary, load};
@@ -21,19 +22,26 @@ impl Driver<'_> {
     /// Leaves the screening empty.
     pub(crate) fn page_inputs(&self, results: &CompareResults) -> Result<PageInputs, Error> {
         let vocabulary = Vocabulary::of(&self.replicator.evaluator.registry);
-        let designs = self.grid.designs.iter();
-        let checked = designs.clone().map(|design| {
-            Ok::<_, Error>((Layout::of(&design.scenario), check_design(design, &vocabulary)?))
-        });
-        let disasters = self.grid.disasters.iter();
-        let scenarios = self.grid.scenarios.iter().flatten();
-        let limits =
-            scenarios.flat_map(|scenario| hadr_integrations::simplifications::limits(scenario));
+        let (mut checked, mut descriptions) = (Vec::new(), Vec::new());
+        for design in &self.grid.designs {
+            let loaded = load(&design.file, &design_overrides(&design.sets), &Disk, &vocabulary)?;
+            checked
+                .push((Layout::of(&design.scenario), check_design(design, &loaded, &vocabulary)?));
+            descriptions.push(description(loaded.about_file.as_deref(), &design.scenario.about));
+        }
+        for (disaster, file) in self.grid.disasters.iter().zip(&self.grid.disaster_files) {
+            let loaded = load(file, &[], &Disk, &vocabulary)?;
+            descriptions.push(description(loaded.about_file.as_deref(), &disaster.about));
+        }
+
+        let (designs, disasters) = (self.grid.designs.iter(), self.grid.disasters.iter());
         Ok(PageInputs {
-            designs: checked.collect::<Result<_, _>>()?,
+            designs: checked,
             links: designs.map(|design| replication_links(&design.scenario)).collect(),
-            disasters: disasters.map(|one| (one.name.clone(), one.about.clone())).collect(),
-            limits: limits.map(|limit| limit.reason).collect(),
+            disasters: disasters
+                .map(|disaster| (disaster.name.clone(), disaster.about.clone()))
+                .collect(),
+            descriptions,
             timelines: self.timelines(results)?,
             screened: Vec::new(),
         })
@@ -67,9 +75,12 @@ impl Driver<'_> {
     }
 }
 
-fn check_design(design: &LoadedDesign, vocabulary: &Vocabulary) -> Result<CheckReport, Error> {
-    let loaded = load(&design.file, &design_overrides(&design.sets), &Disk, vocabulary)?;
-    let Loaded { document: Document::Scenario(scenario), said, .. } = &loaded else {
+fn check_design(
+    design: &LoadedDesign,
+    loaded: &Loaded,
+    vocabulary: &Vocabulary,
+) -> Result<CheckReport, Error> {
+    let Loaded { document: Document::Scenario(scenario), said, .. } = loaded else {
         return Err(Error::InvalidInput(format!(
             "{}: the file changed during the comparison; rerun the command",
             design.file

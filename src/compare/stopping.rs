@@ -61,7 +61,7 @@ impl Grid {
         }));
         let extend = |cell: usize, record: &mut Record| {
             if let Some(model) = &models[cell] {
-                model.extend(record, &self.plan.cells[cell].asked);
+                *record = model.reported(record, &self.plan.cells[cell].asked);
             }
         };
         rule.run_per_cell(&self.plan, extend, run)

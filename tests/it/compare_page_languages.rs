@@ -78,16 +78,15 @@ fn overview_works_on_a_phone_and_by_keyboard() {
 
 #[test]
 fn every_built_in_description_has_a_translation() {
-    let catalogue = file("crates/output/report/src/compare/page/translations.json");
+    let catalogue = file("crates/output/report/src/compare/page/descriptions.json");
     let catalogue: BTreeMap<String, String> = serde_json::from_str(&catalogue).unwrap();
-    let sources = files(&["scenarios/architectures", "scenarios/disasters"], "toml");
-    assert!(!sources.is_empty());
-    for source in sources {
-        let table: toml::Table = source.text.parse().unwrap();
-        let Some(about) = table.get("about").and_then(|about| about.as_str()) else { continue };
-        let about = Vec::from_iter(about.split_whitespace()).join(" ");
-        assert!(catalogue.contains_key(&about), "{}: {about}", source.path);
-    }
+    let mut sources = files(&["scenarios/architectures", "scenarios/disasters"], "toml");
+    sources.retain(|source| source.text.parse::<toml::Table>().unwrap().contains_key("about"));
+    let paths = sources.iter().map(|source| source.path.replacen("scenarios/", "builtin/", 1));
+    let mut described = Vec::from_iter(paths);
+    described.sort();
+    assert!(!described.is_empty());
+    assert_eq!(Vec::from_iter(catalogue.into_keys()), described);
 }
 
 #[test]

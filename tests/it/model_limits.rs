@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use expect_test::expect_file;
 use hadr::Simulation;
 use hadr_hdfs::fencing::remote::logs_in_to_target;
-use hadr_measure::model_limit::Understated;
+use hadr_measure::undecided::Affects;
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
@@ -215,7 +215,7 @@ fn meets(design: &str, sets: &[&str], phrase: &str) -> bool {
     let builder = Simulation::builder(&format!("builtin/{design}.toml"));
     let simulation = sets.iter().fold(builder, |builder, set| builder.set(set)).load().unwrap();
     let record = simulation.run(0).unwrap();
-    record.evidence.model_limits.iter().any(|limit| limit.reason.contains(phrase))
+    record.evidence.undecided.iter().any(|limit| limit.reason.english.contains(phrase))
 }
 
 #[test]
@@ -298,7 +298,7 @@ fn has_limit(design: &str, sets: &[&str], phrase: &str) -> bool {
     let builder = Simulation::builder(&format!("builtin/{design}.toml"));
     let simulation = sets.iter().fold(builder, |builder, set| builder.set(set)).load().unwrap();
     let limits = hadr_integrations::simplifications::limits(simulation.scenario());
-    limits.iter().any(|possible| possible.limit.reason.contains(phrase))
+    limits.iter().any(|possible| possible.limit.reason.english.contains(phrase))
 }
 
 #[test]
@@ -500,17 +500,18 @@ fn few_builtin_disasters_meet_a_limit() {
     let mut add = |name: &str, scenario: &Scenario| {
         for possible in hadr_integrations::simplifications::limits(scenario) {
             // Most losses of a host have this one, and it leaves the usual RTO alone.
-            if possible.limit.measure == Understated::FullRecovery {
+            if possible.limit.affects == Affects::FullRecovery {
                 continue;
             }
             // Every semi-synchronous pair has the first, and every failover by name the second.
             let common = ["a promoted database", "the JVM's DNS cache"];
-            if common.iter().any(|start| possible.limit.reason.starts_with(start)) {
+            if common.iter().any(|start| possible.limit.reason.english.starts_with(start)) {
                 continue;
             }
-            let start = Vec::from_iter(possible.limit.reason.split(' ').take(9)).join(" ");
-            let bound = possible.limit.excess.map_or("open".to_owned(), |it| format!("+{it} s"));
-            let key = format!("{start} ({:?} {bound})", possible.limit.measure);
+            let start = Vec::from_iter(possible.limit.reason.english.split(' ').take(9)).join(" ");
+            let bound =
+                possible.limit.excess.bound().map_or("open".to_owned(), |it| format!("+{it} s"));
+            let key = format!("{start} ({:?} {bound})", possible.limit.affects);
             found.entry(key).or_default().insert(name.to_owned());
         }
     };

@@ -72,7 +72,7 @@ fn shared_and_resumed_runs_equal_runs_from_the_start() {
         });
         let runs = verified(&scenarios);
 
-        let is_repaired = |run: &Record| !run.evidence.repairs.service_level.is_empty();
+        let is_repaired = |run: &Record| !run.evidence.repairs.trials.service.is_empty();
         assert!([0, 3, 4].iter().all(|plan| runs[*plan].iter().all(is_repaired)));
         for (seed, run) in runs[0].iter().enumerate() {
             assert!([1, 2].iter().any(|twin| runs[*twin][seed].digest == run.digest));

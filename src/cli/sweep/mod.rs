@@ -150,7 +150,9 @@ impl SweepArgs {
             let model =
                 RecoveryModel::new(scenario, &scenario.faults, &Default::default(), registry)
                     .with_limits_of(scenario);
-            records.iter_mut().for_each(|record| model.extend(record, &Objectives::by(scenario)));
+            records
+                .iter_mut()
+                .for_each(|record| *record = model.reported(record, &Objectives::by(scenario)));
         }
         Ok(comparison)
     }

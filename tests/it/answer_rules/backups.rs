@@ -22,7 +22,7 @@ pub(super) fn backup(site: &str, more: &str) -> String {
 
 /// The computed phases of the RTO, in seconds.
 pub(super) fn phases(cell: &CellAssessment) -> Vec<(&str, u64)> {
-    let all = cell.rto_phases.iter().filter(|phase| phase.computed);
+    let all = cell.rto_phases().iter().filter(|phase| phase.computed);
     all.map(|phase| (&*phase.name, (phase.s.0.as_millis() + 500) / 1_000)).collect()
 }
 
@@ -31,9 +31,9 @@ fn backup_in_a_destroyed_site_is_gone() {
     let designs = ["main", "remote", "off-site"]
         .map(|site| design(KAFKA, SingleSite) + DATA + &backup(site, ""));
     let found = Case::new(designs.into_iter().chain([site_loss()]), 0).assess(|it| it);
-    assert_eq!(found.cells[0].rpo, Some(Figure::PERMANENT));
+    assert_eq!(found.cells[0].rpo(), Some(Figure::PERMANENT));
     for cell in &found.cells[1..] {
-        assert_eq!(seconds(cell.rpo), DAY + DAY / 100);
+        assert_eq!(seconds(cell.rpo()), DAY + DAY / 100);
         assert_eq!(phases(cell), [("site-rebuild", 30 * DAY), ("restore", 4 * HOUR)]);
     }
     let tiers = Vec::from_iter(found.designs.iter().map(|design| design.tier));
@@ -47,7 +47,7 @@ fn city_loss_destroys_a_backup_in_a_site_without_hosts() {
         fault("power-loss", "region-of:main", NEVER),
     ];
     let found = Case::new(texts, 0).assess(|it| it.set("topology.site.1.region=home"));
-    assert_eq!(found.cells[0].rpo, Some(Figure::PERMANENT));
+    assert_eq!(found.cells[0].rpo(), Some(Figure::PERMANENT));
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn backups_cost_storage_and_load_their_link() {
 
     // The two manifests add 360 MB to twice what the link carries, and the share is rounded down.
     assert_eq!(found.designs[3].link_carries_percent, Some(49));
-    assert_eq!(found.cells[3].rpo, Some(Figure::UNBOUNDED));
+    assert_eq!(found.cells[3].rpo(), Some(Figure::UNBOUNDED));
 }
 
 #[test]
@@ -77,10 +77,10 @@ fn empty_cold_standby_is_filled_from_its_backup() {
     let empty = design(HDFS, EmptyStandby) + DATA;
     let texts = [empty.clone(), empty + &backup("remote", ""), site_loss()];
     let found = Case::new(texts, 0).assess(|it| it.set("recovery.cold_standby=true"));
-    assert_eq!(found.cells[0].rpo, Some(Figure::PERMANENT));
+    assert_eq!(found.cells[0].rpo(), Some(Figure::PERMANENT));
 
     assert_eq!(phases(&found.cells[1]), [("provisioning", DAY), ("restore", HOUR)]);
-    assert_eq!(seconds(found.cells[1].rpo), DAY + DAY / 100);
+    assert_eq!(seconds(found.cells[1].rpo()), DAY + DAY / 100);
     assert_eq!(found.designs[1].cost_parts.object_storage, 1_152);
 }
 
@@ -93,7 +93,7 @@ fn backup_undoes_a_deletion_that_left_no_snapshot() {
         let texts = [design(system, SingleSite) + DATA + &backup("main", ""), admin(command, "5s")];
         let cells = Case::new(texts, 0).assess(|it| it.set("data.deleted_percent=10")).cells;
         assert_eq!(phases(&cells[0]), [("manual-restart", 1_800), ("restore", restore_s)]);
-        assert_eq!(seconds(cells[0].rpo), DAY);
+        assert_eq!(seconds(cells[0].rpo()), DAY);
     }
 }
 
@@ -102,7 +102,7 @@ fn partition_before_the_loss_leaves_the_age_of_the_backup_unknown() {
     let cut = fault("network-partition", "site:main", NEVER) + &site_loss().replace("5s", "1m");
     let texts = [design(KAFKA, SingleSite) + &backup("remote", ""), cut];
     let cell = Case::new(texts, 0).assess(|it| it).cells.remove(0);
-    assert_eq!(cell.rpo, Some(Figure::UNKNOWN));
+    assert_eq!(cell.rpo(), Some(Figure::UNKNOWN));
     assert_eq!(computed(&cell), ["site-rebuild", "restore"]);
 }
 
@@ -134,7 +134,7 @@ fn invalid_backup_is_rejected_with_its_line() {
 fn backups_that_are_smaller_than_the_data_restore_nothing_for_sure() {
     let small = design(KAFKA, SingleSite) + DATA + &backup("remote", "stored_tb = 1");
     let cell = Case::new([small, site_loss()], 0).assess(|it| it).cells.remove(0);
-    assert_eq!((cell.rto, cell.rpo), (Some(Figure::UNKNOWN), Some(Figure::UNKNOWN)));
+    assert_eq!((cell.rto(), cell.rpo()), (Some(Figure::UNKNOWN), Some(Figure::UNKNOWN)));
 }
 
 const RANSOMWARE: &str = include_str!("../../../scenarios/disasters/sites/ransomware.toml");
@@ -156,6 +156,6 @@ fn secure_cluster_needs_a_backup_of_its_kdc() {
     });
     let case = Case::new(designs.into_iter().chain([RANSOMWARE.to_owned()]), 0);
     let cells = case.assess(|it| it).cells;
-    assert_eq!(cells[0].rto, Some(Figure::UNKNOWN));
+    assert_eq!(cells[0].rto(), Some(Figure::UNKNOWN));
     assert_eq!(phases(&cells[1]).last(), Some(&("restore", HOUR)));
 }

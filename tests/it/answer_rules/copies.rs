@@ -11,7 +11,7 @@ use super::{Case, NEVER, SNAPSHOTS, admin, computed, fault, site_loss};
 fn deletion_is_not_permanent_while_snapshots_survive() {
     let texts = [design(HDFS, Warm) + SNAPSHOTS, admin("hdfs-delete-written", "5s")];
     let cell = Case::new(texts, 0).assess(|it| it).cells.remove(0);
-    assert_eq!([cell.rto, cell.rpo], [Some(Figure::UNKNOWN); 2]);
+    assert_eq!([cell.rto(), cell.rpo()], [Some(Figure::UNKNOWN); 2]);
 }
 
 #[test]
@@ -21,8 +21,8 @@ fn lower_bound_is_no_rpo() {
     let case = Case::new([design(HDFS, Warm), wipe, without_job], 0);
     for warm_up in ["run.warm_up=4m", "run.warm_up=20m"] {
         let cells = case.assess(|it| it.set(warm_up)).cells;
-        assert_eq!(seconds(cells[0].rpo), 120 + 60 + 120 * 5 / 54);
-        assert_eq!(cells[1].rpo, Some(Figure::UNKNOWN));
+        assert_eq!(seconds(cells[0].rpo()), 120 + 60 + 120 * 5 / 54);
+        assert_eq!(cells[1].rpo(), Some(Figure::UNKNOWN));
     }
 }
 
@@ -36,9 +36,14 @@ fn only_copy_on_a_lost_host_leaves_the_rpo_unknown() {
         let [one, three] = [1, 3].map(|count| {
             case.assess(|it| it.set(&format!("config.{key}={count}"))).cells.remove(0)
         });
-        let reason = one.samples.rpo.unknown_because();
+        let reason = one
+            .judged()
+            .samples
+            .rpo
+            .unmeasured()
+            .map(|undecided| undecided.reason.english.as_str());
         assert!(reason.is_some_and(|reason| reason.contains("only copy")), "{one:?}");
-        assert!(seconds(three.rpo) < 10);
+        assert!(seconds(three.rpo()) < 10);
     }
 }
 
@@ -47,7 +52,7 @@ fn lost_metastore_tables_leave_the_rto_unknown() {
     let metastore = SYSTEMS.into_iter().find(|system| system.roles[0].0 == "database").unwrap();
     let case = Case::new([design(metastore, SingleSite), admin("database-damage", "5s")], 0);
     let cell = case.assess(|it| it).cells.remove(0);
-    assert_eq!([cell.rto, cell.rpo], [Figure::UNKNOWN, Figure::PERMANENT].map(Some));
+    assert_eq!([cell.rto(), cell.rpo()], [Figure::UNKNOWN, Figure::PERMANENT].map(Some));
 }
 
 #[test]
@@ -74,6 +79,6 @@ fn cold_standby_gives_an_rpo_only_if_it_is_ready_in_time() {
     let case = Case::new([design(HDFS, Cold), fault("power-loss", "site:main", "for = '20m'")], 0);
     let [late, ready] = ["recovery.provision=1d", "recovery.provision=1m"]
         .map(|set| case.assess(|it| it.set(set).set("data.stored_tb=0.001")).cells.remove(0));
-    assert_eq!((computed(&late), late.rpo), (vec!["fault-duration"], Some(Figure::UNKNOWN)));
-    assert_eq!((computed(&ready)[0], seconds(ready.rpo)), ("provisioning", 191));
+    assert_eq!((computed(&late), late.rpo()), (vec!["fault-duration"], Some(Figure::UNKNOWN)));
+    assert_eq!((computed(&ready)[0], seconds(ready.rpo())), ("provisioning", 191));
 }

@@ -33,20 +33,23 @@ fn only_backups_beyond_the_reach_survive() {
         cells.iter().find(|it| it.architecture == design && it.disaster == disaster).unwrap()
     };
     for (design, disaster) in [("0", "3"), ("0", "4"), ("1", "3")] {
-        assert_eq!(cell(design, disaster).rpo, Some(Figure::PERMANENT));
+        assert_eq!(cell(design, disaster).rpo(), Some(Figure::PERMANENT));
     }
 
     let local = cell("1", "4");
-    assert_eq!((seconds(local.rpo), phases(local)), (DAY, vec![("restore", HOUR)]));
+    assert_eq!((seconds(local.rpo()), phases(local)), (DAY, vec![("restore", HOUR)]));
     // Five minutes until the stop, two until the start, and the simulated start-up.
-    assert!((HOUR + 420..HOUR + 600).contains(&seconds(local.rto)), "{local:?}");
+    assert!((HOUR + 420..HOUR + 600).contains(&seconds(local.rto())), "{local:?}");
 
     // DistCp and the backup each take 1 % of the link.
     let remote = cell("2", "3");
     let expected = vec![("investigation", 8 * HOUR), ("clean-servers", DAY), ("restore", 4 * HOUR)];
-    assert_eq!((seconds(remote.rpo), phases(remote)), (DAY + DAY / 50, expected));
-    assert_eq!(remote.resynchronisation_s.unwrap().0.as_millis() / 1_000, 4 * HOUR * 100 / 98);
-    assert_eq!(remote.detection_delay_s, None);
+    assert_eq!((seconds(remote.rpo()), phases(remote)), (DAY + DAY / 50, expected));
+    assert_eq!(
+        remote.aftermath().resynchronisation_s.unwrap().0.as_millis() / 1_000,
+        4 * HOUR * 100 / 98
+    );
+    assert_eq!(remote.aftermath().detection_delay_s, None);
 }
 
 #[test]
@@ -55,11 +58,11 @@ fn every_system_needs_a_backup_to_survive_ransomware() {
         let plain = design(system, SingleSite) + DATA;
         let texts = [plain.clone(), plain + &backup("main", IMMUTABLE), disaster("ransomware")];
         let cells = Case::new(texts, 0).assess(|it| it.set("run.horizon=15m")).cells;
-        assert_eq!(cells[0].rpo, Some(Figure::PERMANENT), "{system:?}");
+        assert_eq!(cells[0].rpo(), Some(Figure::PERMANENT), "{system:?}");
         // Kudu also replays 14 days of changes, and 16.56 TB take 6,624 s.
         let restore_s = if system.roles == KUDU.roles { 6_624 } else { HOUR };
         assert_eq!(phases(&cells[1]).last(), Some(&("restore", restore_s)), "{system:?}");
-        assert!([0, DAY].contains(&seconds(cells[1].rpo)), "{system:?}");
+        assert!([0, DAY].contains(&seconds(cells[1].rpo())), "{system:?}");
     }
 }
 
@@ -88,13 +91,13 @@ fn corruption_needs_a_copy_that_is_kept_for_longer_than_the_delay() {
     });
 
     // 9 TB at 100 Gbit/s take 12 minutes.
-    assert_eq!((seconds(snapshot.rpo), phases(&snapshot)), (60, vec![("copy-back", 720)]));
+    assert_eq!((seconds(snapshot.rpo()), phases(&snapshot)), (60, vec![("copy-back", 720)]));
     for cell in [&old, &oldest] {
-        assert_eq!((seconds(cell.rpo), phases(cell)), (DAY, vec![("restore", 4 * HOUR)]));
+        assert_eq!((seconds(cell.rpo()), phases(cell)), (DAY, vec![("restore", 4 * HOUR)]));
     }
-    assert_eq!(old.rto, oldest.rto);
-    assert_eq!(oldest.detection_delay_s.unwrap().0.as_millis(), 9 * DAY * 1_000);
-    assert_eq!(none.rpo, Some(Figure::PERMANENT));
+    assert_eq!(old.rto(), oldest.rto());
+    assert_eq!(oldest.aftermath().detection_delay_s.unwrap().0.as_millis(), 9 * DAY * 1_000);
+    assert_eq!(none.rpo(), Some(Figure::PERMANENT));
 }
 
 #[test]
@@ -115,9 +118,9 @@ fn site_failover_is_no_recovery_from_damage() {
     let cached = case.assess(|it| it.set("run.horizon=15m").set(ttl).set("runbook={}")).cells;
     for cell in cells.iter().chain(&cached) {
         assert_eq!(computed(cell), ["manual-restart", "restore"]);
-        assert_eq!(seconds(cell.rpo), DAY);
+        assert_eq!(seconds(cell.rpo()), DAY);
     }
-    assert_eq!([1, 2].map(|at| seconds(cells[at].rto)), [604 + 1_800 + HOUR, 1_800 + HOUR]);
+    assert_eq!([1, 2].map(|at| seconds(cells[at].rto())), [604 + 1_800 + HOUR, 1_800 + HOUR]);
 }
 
 #[test]
@@ -136,7 +139,7 @@ fn hbase_needs_its_own_backup_and_waits_for_earlier_restores() {
         })
         .cells;
 
-    let rpos = |at: usize| ["hbase-write", "hdfs-write"].map(|name| cells[at].services[name].rpo);
+    let rpos = |at: usize| ["hbase-write", "hdfs-write"].map(|name| cells[at].services()[name].rpo);
     assert_eq!((rpos(0)[0], seconds(Some(rpos(0)[1]))), (Figure::PERMANENT, DAY));
     assert_eq!(rpos(1).map(Some).map(seconds), [DAY; 2]);
     // 4.5 TB take 30 minutes, and 0.9 TB six more.
@@ -148,7 +151,7 @@ fn backup_job_of_unknown_retention_leaves_the_loss_unknown() {
     let job = "topology.roles.database-backup = { count = 1, group = 'main' }\n";
     let texts = [design(SYSTEMS[6], SingleSite) + job, disaster("late-corruption")];
     let cell = Case::new(texts, 0).assess(|it| it.set("run.horizon=15m")).cells.remove(0);
-    assert_eq!([cell.rto, cell.rpo], [Some(Figure::UNKNOWN); 2]);
+    assert_eq!([cell.rto(), cell.rpo()], [Some(Figure::UNKNOWN); 2]);
 }
 
 #[test]

@@ -48,7 +48,10 @@ impl SiteLoss {
     fn estimate(&self, design: &Scenario) -> (Estimate, Option<Figure>) {
         let prices = PriceList::default();
         let model = RecoveryModel::new(design, &design.faults, &prices, &self.case.registry);
-        (model.estimates(&self.record).remove(0), model.protected_again(&self.record))
+        (
+            model.estimates(&self.record, hadr_campaign::RtoLevel::FullRecovery).remove(0),
+            model.protected_again(&self.record),
+        )
     }
 }
 

@@ -42,7 +42,7 @@ fn targets(rto_s: Option<u64>, rpo_s: Option<u64>) -> Targets {
 }
 
 fn computed(cell: &CellAssessment) -> Vec<&str> {
-    cell.rto_phases.iter().filter(|phase| phase.computed).map(|phase| &*phase.name).collect()
+    cell.rto_phases().iter().filter(|phase| phase.computed).map(|phase| &*phase.name).collect()
 }
 
 /// Designs and disasters that can be compared repeatedly, with cached runs.

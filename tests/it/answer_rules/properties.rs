@@ -58,7 +58,7 @@ fn destroying_every_copy_meets_no_target() {
             let limit = Some(choices.pick(&[10, 4 * 3_600, YEAR_S]));
             for targets in [targets(limit, None), targets(None, limit)] {
                 let found = case.assess(|it| it.targets(targets).set("data.stored_tb=0.001"));
-                assert_eq!(found.cells[0].rpo, Some(Figure::PERMANENT), "{design:?}");
+                assert_eq!(found.cells[0].rpo(), Some(Figure::PERMANENT), "{design:?}");
                 assert_eq!(found.meets_targets(), Some(false), "{design:?}");
                 assert_eq!(found.recommendation.unwrap().design, None);
             }
@@ -83,12 +83,13 @@ fn unconnected_standby_improves_nothing() {
         let designs = layouts.iter().map(|&layout| Design { layout, ..design }.text());
         let found = Case::new(designs.chain(disasters), choices.below(1_000)).assess(|it| it);
 
-        assert_eq!(found.cells[0].rpo, Some(Figure::PERMANENT), "{design:?}");
+        assert_eq!(found.cells[0].rpo(), Some(Figure::PERMANENT), "{design:?}");
         for cells in found.cells.chunks(layouts.len()) {
             for (cell, layout) in cells.iter().zip(&layouts) {
-                let is_better = cell.rto < cells[0].rto || cell.rpo < cells[0].rpo;
+                let is_better = cell.rto() < cells[0].rto() || cell.rpo() < cells[0].rpo();
                 assert_eq!(is_better, *layout == Warm, "{layout:?}, {design:?}: {cell:?}");
-                failovers += usize::from(*layout != Warm && cell.resynchronisation_s.is_some());
+                failovers +=
+                    usize::from(*layout != Warm && cell.aftermath().resynchronisation_s.is_some());
             }
         }
     }
@@ -145,10 +146,10 @@ fn more_data_never_restores_faster() {
         let cells = [1, 2 + choices.below(100), 500 + choices.below(5_000), 1_000_000].map(|tb| {
             case.assess(|it| it.set(&rate).set(&format!("data.stored_tb={tb}"))).cells.remove(0)
         });
-        let rtos = cells.each_ref().map(|cell| cell.rto);
+        let rtos = cells.each_ref().map(|cell| cell.rto());
         assert!(rtos.is_sorted() && rtos[0] < rtos[1], "{design:?}: {rtos:?}");
-        assert!(cells.is_sorted_by_key(|cell| cell.downtime_s), "{cells:?}");
-        assert!(cells.is_sorted_by_key(|cell| cell.protected_again), "{cells:?}");
+        assert!(cells.is_sorted_by_key(|cell| cell.figures().unwrap().downtime), "{cells:?}");
+        assert!(cells.is_sorted_by_key(|cell| cell.aftermath().protected_again), "{cells:?}");
         transfers.extend(computed(&cells[0]).pop().map(str::to_owned));
     }
     assert_eq!(Vec::from_iter(transfers), ["copy-back", "reload", "restore"]);

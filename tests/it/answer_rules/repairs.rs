@@ -47,15 +47,15 @@ fn forced_start_reports_the_writes_that_it_gives_up() {
     let power_cut = "[[fault]]\nkind = 'power-loss'\ntarget = 'servers'\nat = '0s'\nfor = '30s'\n";
     let cell = Case::new([design, power_cut].map(str::to_owned), 0).assess(|it| it).cells.remove(0);
     // The power cut, the restart, and ten minutes' wait of which five are part of the restart.
-    assert!((35 * 60..37 * 60).contains(&seconds(cell.rto)), "{cell:?}");
+    assert!((35 * 60..37 * 60).contains(&seconds(cell.rto())), "{cell:?}");
     // Linux writes dirty pages back after about 30 s.
-    assert!((1..=40).contains(&seconds(cell.rpo)), "{cell:?}");
+    assert!((1..=40).contains(&seconds(cell.rpo())), "{cell:?}");
 }
 
 #[test]
 fn dead_clients_leave_the_rto_unknown() {
     let case = Case::new([SMALL.to_owned(), fault("kill", "everything", NEVER)], 0);
-    assert_eq!(case.assess(|it| it).cells[0].rto, Some(Figure::UNKNOWN));
+    assert_eq!(case.assess(|it| it).cells[0].rto(), Some(Figure::UNKNOWN));
 }
 
 #[test]
@@ -66,9 +66,12 @@ fn stretched_cluster_loses_what_only_the_lost_site_held() {
         let set = format!("config.kafka.default.replication.factor={replicas}");
         case.assess(|it| it.set(&set)).cells.remove(0)
     });
-    assert_eq!((one.rpo, one.protected_again), (Some(Figure::PERMANENT), None));
+    assert_eq!((one.rpo(), one.aftermath().protected_again), (Some(Figure::PERMANENT), None));
     // The site is rebuilt in 30 days. 5 Gbit/s carry 54 TB a day, of which 5 TB are new.
-    assert_eq!(seconds(three.protected_again), 30 * 86_400 + (500 * 86_400_u64).div_ceil(49));
+    assert_eq!(
+        seconds(three.aftermath().protected_again),
+        30 * 86_400 + (500 * 86_400_u64).div_ceil(49)
+    );
 }
 
 #[test]
@@ -81,9 +84,13 @@ fn deleted_files_are_copied_back_unless_they_are_in_the_trash() {
     let cells = case.assess(|it| it).cells;
 
     // The operator starts after a minute, and 9 TB at 20 Gbit/s take an hour.
-    assert_eq!([0, 1].map(|at| seconds(cells[at].rto) / 60), [61, 1]);
+    assert_eq!([0, 1].map(|at| seconds(cells[at].rto()) / 60), [61, 1]);
     assert_eq!((computed(&cells[0]), computed(&cells[1])), (vec!["copy-back"], vec![]));
-    assert!(cells.iter().all(|cell| cell.downtime_s == cell.rto.unwrap().s), "{cells:?}");
+    assert!(
+        cells.iter().all(|cell| Some(hadr_recovery::Seconds(cell.figures().unwrap().downtime))
+            == cell.rto().unwrap().s),
+        "{cells:?}"
+    );
 }
 
 #[test]
@@ -91,7 +98,7 @@ fn worst_moment_rpo_is_the_same_for_every_seed() {
     for seed in 0..8 {
         let found = Case::new([design(HDFS, Layout::Warm), site_loss()], seed).assess(|it| it);
         // The interval, the longest job start, and 5 TB a day over a link that carries 54.
-        assert_eq!(seconds(found.cells[0].rpo), 120 + 60 + 120 * 5 / 54);
+        assert_eq!(seconds(found.cells[0].rpo()), 120 + 60 + 120 * 5 / 54);
     }
 }
 
@@ -109,7 +116,7 @@ fn service_objectives_include_provisioning_and_restore() {
 fn cloud_prices_bring_their_own_provisioning_time() {
     let case = Case::new([design(HDFS, Layout::Cold), site_loss()], 0);
     let [default, own] = ["recovery.replace_host=9h", "recovery.provision=3h"]
-        .map(|set| seconds(case.assess(|it| it.prices("cloud").set(set)).cells[0].rto));
+        .map(|set| seconds(case.assess(|it| it.prices("cloud").set(set)).cells[0].rto()));
     assert_eq!(own - default, 2 * 3_600);
 }
 
@@ -127,5 +134,8 @@ fn run_is_repeated_until_a_pending_consequence_has_come() {
 fn unreadable_blocks_need_a_repair_at_both_levels() {
     let design = design(HDFS, Layout::SingleSite) + "config.hdfs.dfs.replication = 1\n";
     let cells = Case::new([design, fault("kill", "host:dn1", NEVER)], 0).assess(|it| it).cells;
-    assert_eq!([cells[0].rto, cells[0].service_rto].map(seconds), [1_800; 2]);
+    assert_eq!(
+        [cells[0].rto(), cells[0].figures().map(|all| all.p95_service_rto)].map(seconds),
+        [1_800; 2]
+    );
 }

@@ -81,7 +81,7 @@ fn a_comparison_prices_the_scenario_of_a_plan_as_the_plan_does() {
         let storage = found.designs[0].cost_parts.object_storage;
         assert_near(&storage.into(), app["cost"]["object_storage"].as_f64().unwrap());
 
-        let restore = found.cells[0].rto_phases.iter().find(|it| it.name == "restore").unwrap();
+        let restore = found.cells[0].rto_phases().iter().find(|it| it.name == "restore").unwrap();
         let restore_s = seconds(&result(app, "site-loss")["rto"], "name", "restore");
         assert_near(&(restore.s.0.as_millis() / 1_000).into(), restore_s);
     }

@@ -270,7 +270,7 @@ impl Search<'_> {
     fn complete_samples(&self, before: &mut [Outcome], after: &[Outcome]) -> Result<(), Error> {
         let simulator = Simulator { may_stop_early: false, ..self.simulator.clone() };
         for ((old, new), failure) in before.iter_mut().zip(after).zip(self.failures) {
-            if old.runs < new.runs && new_harm(old, new).is_some() {
+            if old.figures.runs < new.figures.runs && new_harm(old, new).is_some() {
                 let (design, seeds) = (self.cluster.subject()?, simulator.seeds.clone());
                 *old = simulator
                     .measure("checking side effects", &design, &[failure], seeds)?
@@ -344,7 +344,9 @@ impl Search<'_> {
     fn is_open(&self, outcome: &Outcome) -> bool {
         match self.targets.are_set() {
             true => outcome.meets(&self.targets) != Some(true),
-            false => outcome.full_recovery.rto.kind != FigureKind::Below || outcome.loses_data(),
+            false => {
+                outcome.figures.full_recovery.rto.kind != FigureKind::Below || outcome.loses_data()
+            }
         }
     }
 
@@ -354,7 +356,7 @@ impl Search<'_> {
         let meets = |outcome: &Outcome| outcome.meets(&self.targets) == Some(true);
         let safe_rto = self.targets.rto(one.class).map(|target| Seconds(target.0.scaled(85, 100)));
         let has_margin =
-            |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.headline.rto.meets(rto));
+            |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.figures.headline.rto.meets(rto));
         one.loses_data() && !other.loses_data()
             || meets(other) && !meets(one)
             || !has_margin(one) && (has_margin(other) || one.is_slower_than(other))
@@ -370,7 +372,9 @@ impl Search<'_> {
         let failures = Vec::from_iter(of.iter().map(|at| self.failures[*at]));
         match Revision::of(self.cluster, changes) {
             Some(revision) => self.simulator.measure(step, &revision.subject, &failures, seeds),
-            None => Ok(vec![Outcome::not_measured(INVALID.to_string()); of.len()]),
+            None => {
+                Ok(vec![Outcome::unmeasured(hadr_integrations::chinese::name(INVALID)); of.len()])
+            }
         }
     }
 
@@ -425,5 +429,5 @@ impl Search<'_> {
 }
 
 fn concerns(change: &Change, outcome: &Outcome) -> bool {
-    outcome.not_measured.is_some() || change.role.is_none_or(|it| outcome.roles_hit.contains(it))
+    outcome.not_measured().is_some() || change.role.is_none_or(|it| outcome.roles_hit.contains(it))
 }

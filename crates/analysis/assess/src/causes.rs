@@ -16,8 +16,8 @@ use super::outcome::Outcome;
 fn longest_outages(failures: &[&StandardFailure], outcomes: &[Outcome]) -> Vec<usize> {
     let is_outage = |at: &usize| outcomes[*at].needs_operator() && !failures[*at].is_assumed;
     let mut outages = Vec::from_iter((0..outcomes.len()).filter(is_outage));
-    let longest = outages.iter().map(|at| outcomes[*at].headline.rto).max();
-    outages.retain(|at| Some(outcomes[*at].headline.rto) == longest);
+    let longest = outages.iter().map(|at| outcomes[*at].figures.headline.rto).max();
+    outages.retain(|at| Some(outcomes[*at].figures.headline.rto) == longest);
     outages.sort_by_key(|at| Reverse(outcomes[*at].loses_data()));
     outages
 }
@@ -42,7 +42,8 @@ pub(crate) fn causes(
 ) -> Vec<&'static str> {
     let outages = longest_outages(failures, outcomes).into_iter();
     let outages = outages.flat_map(|at| explanations(&outcomes[at], Outage, risks));
-    let losses = outcomes.iter().filter(|it| it.loses_data() || !it.lossy_services.is_empty());
+    let losses =
+        outcomes.iter().filter(|it| it.loses_data() || !it.figures.lossy_services.is_empty());
     let losses = losses.flat_map(|outcome| explanations(outcome, Loss, risks));
     let broken = hadr_integrations::rows(|system| system.breaking_rules)
         .filter(|(_, service)| broken_services.iter().any(|broken| broken == service))

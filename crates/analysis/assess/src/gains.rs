@@ -38,8 +38,9 @@ fn delay(slow: &RecoveryTimes, fast: &RecoveryTimes) -> Option<Seconds> {
 }
 
 fn gain(without: &Outcome, with: &Outcome, failure: &str) -> Option<Gain> {
-    let outage = delay(&without.headline, &with.headline);
-    let s = outage.or_else(|| delay(&without.full_recovery, &with.full_recovery))?;
+    let outage = delay(&without.figures.headline, &with.figures.headline);
+    let s =
+        outage.or_else(|| delay(&without.figures.full_recovery, &with.figures.full_recovery))?;
     Some(Gain { is_outage: outage.is_some(), s, failure: failure.to_string() })
 }
 

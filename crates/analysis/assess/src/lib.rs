@@ -47,6 +47,7 @@ use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
 use hadr_check::{CheckReport, Rule, Severity};
 use hadr_integrations::graph::{DependencyGraph, Impact, Kind};
+use hadr_measure::undecided::{Affects, Undecided};
 use hadr_notes::{Note, NoteKind, Notes};
 use hadr_scenario::{Diagnostic, Scenario};
 use hadr_text::{Phrase, phrase};
@@ -235,8 +236,9 @@ fn omission(risk: &Rule) -> Phrase {
 fn withhold_passes(outcomes: &mut [Outcome], risk: Option<&Rule>, targets: &Targets) {
     for outcome in outcomes.iter_mut().filter(|outcome| targets.cover(outcome.class)) {
         if outcome.meets(targets) == Some(true) {
-            outcome.unsimulated_risk = risk.map(|rule| omission(rule).english);
-            outcome.possible_reasons.extend(risk.map(omission));
+            let omitted =
+                risk.map(|rule| Undecided::unbounded(Affects::AllFigures, omission(rule)));
+            outcome.undecided.extend(omitted);
         }
     }
 }
@@ -265,7 +267,8 @@ impl ClusterAssessment<'_> {
             else {
                 continue;
             };
-            let down = outcome.down_until_repair.iter().map(|service| self.system_of(service));
+            let down =
+                outcome.observed.down_until_repair.iter().map(|service| self.system_of(service));
             let down = BTreeSet::from_iter(down);
             let mut hosts = self.impacts.iter_mut().filter(|impact| impact.kind == Kind::Host);
             if let Some(impact) = hosts.find(|it| it.name == *host && it.services.is_empty()) {

@@ -122,12 +122,12 @@ fn unknown(doubt: &Doubt) -> Gap {
 
 fn tested(failures: &[StandardFailure], outcomes: &[Outcome], targets: &Targets) -> Vec<Tested> {
     let all = failures.iter().zip(outcomes);
-    let local = all.filter(|(_, it)| CLASSES.contains(&it.class) && it.not_measured.is_none());
-    Vec::from_iter(local.map(|(failure, Outcome { class, samples, .. })| Tested {
-        class: *class,
+    let local = all.filter(|(_, it)| CLASSES.contains(&it.class) && it.not_measured().is_none());
+    Vec::from_iter(local.map(|(failure, outcome)| Tested {
+        class: outcome.class,
         role: failure.role,
-        rto: samples.rto.tail(targets.confidence),
-        rpo: samples.rpo.tail(targets.confidence),
+        rto: outcome.samples().rto.tail(targets.confidence),
+        rpo: outcome.samples().rpo.tail(targets.confidence),
     }))
 }
 
@@ -138,8 +138,9 @@ fn worst_miss(
     targets: &Targets,
 ) -> Option<Gap> {
     let missed = failures.iter().zip(outcomes).filter(|(_, it)| it.meets(targets) == Some(false));
-    let (failure, outcome) = missed.rev().max_by_key(|(_, outcome)| outcome.headline.rto)?;
-    let (class, samples) = (outcome.class, &outcome.samples);
+    let (failure, outcome) =
+        missed.rev().max_by_key(|(_, outcome)| outcome.figures.headline.rto)?;
+    let (class, samples) = (outcome.class, outcome.samples());
     let measures = [
         (Measure::Rto, &samples.rto, targets.rto(class)),
         (Measure::Rpo, &samples.rpo, targets.rpo(class)),

@@ -10,6 +10,7 @@ use hadr_notes::Notes;
 use hadr_recovery::RecoveryModel;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
+use hadr_text::Phrase;
 
 use super::client_placement::separate_clients;
 use super::failures::StandardFailure;
@@ -74,7 +75,7 @@ impl Simulator<'_> {
         let mut outcomes = self.simulate(step, subject, failures, seeds.clone(), preview)?;
         for (failure, outcome) in failures.iter().zip(&mut outcomes) {
             // If the graph expects a recovery, the run may only have ended before it.
-            let is_unexpected = !outcome.down_until_repair.is_empty()
+            let is_unexpected = !outcome.observed.down_until_repair.is_empty()
                 && !outcome.lost_hosts.is_empty()
                 && outcome.lost_hosts.is_subset(&failure.spare_hosts);
             if is_unexpected && subject.scenario.run.horizon < LONG_HORIZON {
@@ -96,7 +97,9 @@ impl Simulator<'_> {
         preview: Option<&mut dyn FnMut(Vec<Outcome>)>,
     ) -> Result<Vec<Outcome>, Error> {
         if let Some(reason) = self.evaluator.rejection(design) {
-            return Ok(vec![Outcome::not_measured(reason); failures.len()]);
+            // The models word their refusals only in English.
+            let reason = Phrase::new(reason, "模型不接受这些配置，详见 assessment.json");
+            return Ok(vec![Outcome::unmeasured(reason); failures.len()]);
         }
         let registry = &self.evaluator.registry;
         let vocabulary = Vocabulary::of(registry);

@@ -10,7 +10,6 @@ use hadr_check::{Design, SoleServer};
 use hadr_faults::Kind;
 use hadr_import::Imported;
 use hadr_integrations::sole_servers;
-use hadr_recovery::Figure;
 use hadr_scenario::Diagnostic;
 use hadr_scenario::model::NAMED_ALONE_KEY;
 use toml_edit::{Item, Table};
@@ -81,36 +80,19 @@ impl Dependence {
 
     /// Keeps its users down until an operator has corrected the setting and restarted them.
     pub(crate) fn add_outage(&self, failure: &StandardFailure, case: &Case, outcome: &mut Outcome) {
-        if outcome.not_measured.is_some() || !self.is_broken_by(failure, case, outcome) {
+        if outcome.not_measured().is_some() || !self.is_broken_by(failure, case, outcome) {
             return;
         }
-        let probed = outcome.headline.rto_by_service.keys();
+        let probed = outcome.figures.headline.rto_by_service.keys();
         let probed = probed.filter(|name| self.stops_all && name.starts_with(self.services));
         let mut stopped = Vec::from_iter(probed.cloned());
         if stopped.is_empty() {
             stopped.push(self.user.clone());
-            outcome.stopped_uses.insert(self.user.clone());
+            outcome.observed.stopped_uses.insert(self.user.clone());
         }
 
-        let repair = case.model.manual_restart();
-        let rto = Figure::value(repair.s.0);
-        for times in [&mut outcome.headline, &mut outcome.full_recovery] {
-            for name in &stopped {
-                let own = times.rto_by_service.entry(name.clone()).or_insert(rto);
-                *own = rto.max(*own);
-            }
-            if times.rto < rto {
-                (times.rto, times.rto_phases) = (rto, vec![repair.clone()]);
-                times.rto_service.clone_from(&stopped[0]);
-            }
-            times.needs_operator = true;
-        }
-        let Outcome { service_rto, service_downtime, headline_median, .. } = outcome;
-        for figure in [service_rto, service_downtime, headline_median] {
-            *figure = rto.max(*figure);
-        }
-        outcome.samples.rto.raise_to(rto);
-        outcome.partial_outage = false;
-        outcome.down_until_repair.extend(stopped);
+        outcome.figures.add_outage(&stopped, &case.model.manual_restart());
+        outcome.observed.partial_outage = false;
+        outcome.observed.down_until_repair.extend(stopped);
     }
 }

@@ -21,11 +21,11 @@ pub(crate) fn new_risk(rule: &Rule) -> Phrase {
 
 /// How a failure has become less safe, if it has.
 pub(crate) fn new_harm(old: &Outcome, new: &Outcome) -> Option<Phrase> {
-    if old.not_measured.is_some() {
+    if old.not_measured().is_some() {
         return None;
     }
-    let is_worse = old.split_brain_grade < new.split_brain_grade;
-    match new.split_brain_grade {
+    let is_worse = old.figures.split_brain < new.figures.split_brain;
+    match new.figures.split_brain {
         _ if new.loses_data() && !old.loses_data() => {
             Some(Phrase::new("data is lost", "数据会丢失"))
         }
@@ -37,9 +37,12 @@ pub(crate) fn new_harm(old: &Outcome, new: &Outcome) -> Option<Phrase> {
             "两个守护进程会接受相互冲突的写入",
         )),
         // An overlap of two actives that no client notices does no harm.
-        Grade::None | Grade::DualActive | Grade::StaleReads | Grade::Divergence => {
-            new.violated.difference(&old.violated).next().map(|name| violation(name))
-        }
+        Grade::None | Grade::DualActive | Grade::StaleReads | Grade::Divergence => new
+            .observed
+            .violated
+            .difference(&old.observed.violated)
+            .next()
+            .map(|name| violation(name)),
     }
 }
 
@@ -56,7 +59,7 @@ fn violation(property: &str) -> Phrase {
 
 /// How a failure has become more costly, if it has.
 pub(crate) fn new_cost(old: &Outcome, new: &Outcome, targets: &Targets) -> Option<Phrase> {
-    if new.loses_data() && old.rpo < new.rpo {
+    if new.loses_data() && old.figures.rpo < new.figures.rpo {
         Some(Phrase::new("more data is lost", "丢失的数据更多"))
     } else if [old, new].map(|one| one.meets(targets)) == [Some(true), Some(false)] {
         Some(Phrase::new("the target is no longer met", "不再达标"))

@@ -9,7 +9,6 @@ use hadr_runner::{Prefix, Record, Sequel};
 use hadr_scenario::Scenario;
 
 use crate::evaluator::Evaluator;
-use crate::rto_level::{ByLevel, RtoLevel};
 use hadr_recovery::{RecoveryModel, Verification};
 
 /// What the [evaluator](crate::evaluator::Evaluator) runs, and what figures are computed from.
@@ -23,22 +22,18 @@ pub struct Case {
 /// [Verified](RecoveryModel::verified) runs. They do not depend on data volumes or prices.
 #[derive(Clone, Default)]
 pub struct CellRuns {
-    records: ByLevel<Vec<Record>>,
+    records: Vec<Record>,
     verification: Verification,
 }
 
 impl CellRuns {
     pub const fn count(&self) -> usize {
-        self.records.full_recovery.len()
+        self.records.len()
     }
 
     /// In the order of their seeds.
     pub fn records(&self) -> &[Record] {
-        &self.records.full_recovery
-    }
-
-    pub(crate) fn at_level(&self, level: RtoLevel) -> &[Record] {
-        &self.records[level]
+        &self.records
     }
 }
 
@@ -72,13 +67,11 @@ impl Case {
         let mut roles = BTreeSet::new();
         for (index, _) in faults.iter().enumerate().filter(|(_, fault)| !fault.is_setup()) {
             let injected = self.runs.records().iter().filter_map(|run| run.faults.get(index));
-            let names = BTreeSet::from_iter(injected.flat_map(|it| it.target.split([' ', ','])));
-            let (hit, others): (Vec<_>, Vec<_>) = topology.processes.iter().partition(|process| {
-                let host = &topology.hosts[process.host];
-                names.contains(&*process.name) || names.contains(&*host.name)
-            });
-            let affected = if hit.is_empty() { others } else { hit };
-            roles.extend(affected.into_iter().map(|process| process.role.clone()));
+            let mut hit = Vec::from_iter(injected.flat_map(|fault| fault.processes_hit(topology)));
+            if hit.is_empty() {
+                hit.extend(&topology.processes);
+            }
+            roles.extend(hit.into_iter().map(|process| process.role.clone()));
         }
         roles
     }
@@ -113,8 +106,7 @@ impl Case {
             None => record,
         };
         self.model.mark_limits(&mut record);
-        runs.records.service.push(record.at_service_level());
-        runs.records.full_recovery.push(record);
+        runs.records.push(record);
     }
 
     /// An empty list for the runs that follow this case's, to be [appended](Self::append).
@@ -124,8 +116,7 @@ impl Case {
 
     pub(crate) fn append(&mut self, new: CellRuns) {
         self.model.is_cut_short = new.verification.is_cut_short;
-        self.runs.records.full_recovery.extend(new.records.full_recovery);
-        self.runs.records.service.extend(new.records.service);
+        self.runs.records.extend(new.records);
         self.runs.verification = new.verification;
     }
 }

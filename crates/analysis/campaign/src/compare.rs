@@ -85,8 +85,15 @@ pub fn compare(
 /// like an instant failover and is dropped. If no fault was injected in any run, all count, since
 /// otherwise only the worst would.
 pub fn counted_runs(records: &[Record]) -> impl Iterator<Item = &Record> + Clone {
+    indexed_counted_runs(records).map(|(_, record)| record)
+}
+
+/// The same, each with its index in `records`.
+pub(crate) fn indexed_counted_runs(
+    records: &[Record],
+) -> impl Iterator<Item = (usize, &Record)> + Clone {
     let none_injected = records.iter().all(Record::faults_were_ineffective);
-    records.iter().filter(move |record| none_injected || !record.is_blank())
+    records.iter().enumerate().filter(move |(_, record)| none_injected || !record.is_blank())
 }
 
 impl Plan {

@@ -16,7 +16,6 @@ pub mod point_of_no_return;
 pub mod pool;
 pub mod precision;
 pub mod regression;
-mod rto_level;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod screen;
@@ -28,7 +27,7 @@ pub mod validate;
 
 pub use assessment::evaluate::{Assessed, assess_study};
 pub use assessment::figures::{
-    CellFigures, RecoveryTimes, always_needs_operator, full_recovery_miss, is_loss,
+    Aftermath, CellFigures, RecoveryTimes, always_needs_operator, full_recovery_miss, is_loss,
 };
 pub use assessment::sampling::{BATCH, add_runs, next_run_count};
 pub use assessment::slowness::slow_until_repair;
@@ -40,4 +39,4 @@ pub use evaluator::{
 };
 pub use failover_time::{ClientWait, FailoverSummary, failover_time};
 pub use grade::Grade;
-pub use rto_level::{ByLevel, RtoLevel};
+pub use hadr_measure::rto_level::{ByLevel, RtoLevel};

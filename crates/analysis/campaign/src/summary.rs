@@ -8,14 +8,14 @@ use hadr_core::engine::time::SimDuration;
 pub use hadr_measure::interval::{Difference, Paired, Share};
 pub use hadr_measure::quantile::Quantile;
 use hadr_measure::quantile::{Level, beyond_max, quantile};
+use hadr_measure::rto_level::{ByLevel, RtoLevel};
 pub use hadr_measure::survival::Step;
-use hadr_measure::{Loss, interval, survival};
+use hadr_measure::{Loss, ServiceMeasure, interval, survival};
 use hadr_oracle::{Gap, Verdict, Violation};
 pub use hadr_runner::record::Rto;
 use hadr_runner::record::{Record, ServiceRecord};
 
-use crate::compare::{Cell, Comparison, counted_runs};
-use crate::rto_level::ByLevel;
+use crate::compare::{Cell, Comparison, counted_runs, indexed_counted_runs};
 
 /// The RPO of one run. Unaudited runs sort last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -183,16 +183,33 @@ pub struct PairSummary {
     pub rto: Paired,
 }
 
+/// One service in one run of a comparison, by their indexes.
+#[derive(Clone, Copy)]
+pub(crate) struct Position {
+    pub(crate) cell: usize,
+    pub(crate) run: usize,
+    pub(crate) service: usize,
+}
+
+/// The measurements at the service level of one service, in each run of a cell that counts.
+type Downtimes<'a> = &'a dyn Fn(&str) -> Vec<ServiceMeasure>;
+
 impl Summary {
-    /// `at_service_level` gives the runs of the cell with an index at that level.
+    /// `downtime_at` measures a service at the service level.
     pub(crate) fn of(
         comparison: &Comparison,
-        at_service_level: impl Fn(usize) -> Vec<Record>,
+        downtime_at: impl Fn(Position) -> ServiceMeasure,
     ) -> Summary {
         let cells = comparison.plan.cells.iter().zip(&comparison.records).enumerate();
-        let cells = cells.map(|(index, (cell, records))| {
-            let restated = at_service_level(index);
-            CellSummary::of(cell, ByLevel { service: &restated, full_recovery: records })
+        let cells = cells.map(|(cell_index, (cell, records))| {
+            let downtimes = |name: &str| {
+                let positions = indexed_counted_runs(records).filter_map(|(run, record)| {
+                    let service = record.services.iter().position(|own| own.name == name)?;
+                    Some(Position { cell: cell_index, run, service })
+                });
+                positions.map(&downtime_at).collect()
+            };
+            CellSummary::of(cell, records, &downtimes)
         });
         Summary {
             root: comparison.plan.root,
@@ -246,8 +263,9 @@ impl<T: Ord + Copy> Spread<T> {
 }
 
 impl RtoSummary {
-    fn of(records: &[Record], service: &str) -> RtoSummary {
-        let measures = Vec::from_iter(of_service(records, service).map(|own| &own.measure));
+    /// `measures` are those of one service in each run.
+    fn of<'a>(measures: impl IntoIterator<Item = &'a ServiceMeasure>) -> RtoSummary {
+        let measures = Vec::from_iter(measures);
         let rtos = measures.iter().map(|measure| measure.rto);
         let mut rto = Spread::of(rtos.clone());
         // A censored RTO sorts last but may be shorter than a completed one.
@@ -271,8 +289,7 @@ impl ServiceSummary {
 }
 
 impl CellSummary {
-    fn of(cell: &Cell, by_level: ByLevel<&[Record]>) -> CellSummary {
-        let records = by_level.full_recovery;
+    fn of(cell: &Cell, records: &[Record], downtimes: Downtimes<'_>) -> CellSummary {
         let count = |predicate: fn(&Record) -> bool| {
             records.iter().filter(|record| predicate(record)).count() as u64
         };
@@ -286,7 +303,9 @@ impl CellSummary {
             architecture: cell.architecture.clone(),
             disaster: cell.disaster.clone(),
             not_applicable: cell.scenario.as_ref().err().cloned(),
-            services: services(records).map(|name| service(by_level, name)).collect(),
+            services: services(records)
+                .map(|name| service(records, name, &downtimes(name)))
+                .collect(),
             split_brain: resources(records),
             failovers: failovers(records),
             broken: violated_properties(records),
@@ -337,8 +356,9 @@ impl Rpo {
 
 /// Computes the statistics of the runs as they are.
 pub fn summarize(comparison: &Comparison) -> Summary {
-    Summary::of(comparison, |index| {
-        comparison.records[index].iter().map(Record::at_service_level).collect()
+    Summary::of(comparison, |Position { cell, run, service }| {
+        let record = &comparison.records[cell][run];
+        record.measurement(&record.services[service], RtoLevel::Service).measure.into_owned()
     })
 }
 
@@ -375,8 +395,8 @@ fn of_service<'a>(records: &'a [Record], name: &'a str) -> impl Iterator<Item = 
         .filter(move |service| service.name == name)
 }
 
-fn service(by_level: ByLevel<&[Record]>, name: &str) -> ServiceSummary {
-    let records = by_level.full_recovery;
+/// `downtimes` are the service's measurements at the service level.
+fn service(records: &[Record], name: &str, downtimes: &[ServiceMeasure]) -> ServiceSummary {
     let all: Vec<_> = of_service(records, name).collect();
     let count = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
         all.iter().filter(|service| predicate(service)).count() as u64
@@ -393,7 +413,10 @@ fn service(by_level: ByLevel<&[Record]>, name: &str) -> ServiceSummary {
     let lossy = || known.iter().filter(|(_, has_lost)| *has_lost).map(|(seed, _)| *seed);
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
     let rtos: Vec<Rto> = all.iter().map(|service| service.measure.rto).collect();
-    let recovery = ByLevel::from_fn(|level| RtoSummary::of(by_level[level], name));
+    let recovery = ByLevel {
+        service: RtoSummary::of(downtimes),
+        full_recovery: RtoSummary::of(all.iter().map(|service| &service.measure)),
+    };
     let rto = &recovery.full_recovery.rto;
     let first = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
         let here = |record: &&Record| {
@@ -563,7 +586,7 @@ mod tests {
             record
         });
         assert_eq!(
-            RtoSummary::of(&records, "hdfs-meta-write").rto.max,
+            RtoSummary::of(records.iter().map(|record| &record.services[1].measure)).rto.max,
             Some(Rto::LongerThan(s(100)))
         );
     }

@@ -288,8 +288,13 @@ impl Service {
         }
     }
 
-    pub(crate) const fn facts(&self) -> ServiceFacts {
-        ServiceFacts { service: self.name, reads_data: self.reads_data, audit: self.audit }
+    pub(crate) fn facts(&self) -> ServiceFacts {
+        ServiceFacts {
+            service: self.name,
+            label: crate::service_labels::find(self.name),
+            reads_data: self.reads_data,
+            audit: self.audit,
+        }
     }
 
     pub(crate) const fn reading(self) -> Service {

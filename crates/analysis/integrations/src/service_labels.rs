@@ -1,6 +1,6 @@
 //! What reports call each service.
 
-use hadr_text::Phrase;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 /// The name of each service in scenarios, and its label in English and Chinese.
 pub const SERVICE_LABELS: &[(&str, &str, &str)] = &[
@@ -40,10 +40,12 @@ pub const SERVICE_LABELS: &[(&str, &str, &str)] = &[
     ("kube-pod-http", "Requests to pods", "Pod 请求"),
 ];
 
+pub(crate) fn find(service: &str) -> Option<StaticPhrase> {
+    let row = SERVICE_LABELS.iter().find(|(name, ..)| *name == service);
+    row.map(|(_, english, chinese)| StaticPhrase::new(english, chinese))
+}
+
 /// For example `HDFS file writes` for `hdfs-write`.
 pub fn service_label(service: &str) -> Phrase {
-    match SERVICE_LABELS.iter().find(|(name, ..)| *name == service) {
-        Some((_, english, chinese)) => Phrase::new(*english, *chinese),
-        None => Phrase::new(format!("{service} requests"), format!("{service} 请求")),
-    }
+    find(service).map_or_else(|| phrase!("{service} requests", "{service} 请求"), Phrase::from)
 }

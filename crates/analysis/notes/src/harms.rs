@@ -75,29 +75,31 @@ pub(super) fn notes(records: &[Record]) -> impl Iterator<Item = Note> {
     lost.chain(others.into_iter().flatten()).chain(deliveries::notes(records))
 }
 
-/// The units of [`DestroyedData`].
+/// The Chinese word for each value that a run stores in [`DestroyedData::unit`].
+const UNITS: [(&str, &str); 12] = [
+    ("blocks", "个数据块"),
+    ("catalogs", "个元数据目录"),
+    ("cluster states", "份集群状态"),
+    ("data trees", "棵数据树"),
+    ("databases", "个数据库"),
+    ("keyspaces", "个键空间"),
+    ("metadata logs", "份元数据日志"),
+    ("namespaces", "个命名空间"),
+    ("partitions", "个分区"),
+    ("principal databases", "个主体数据库"),
+    ("shards", "个分片"),
+    ("tablets", "个分片"),
+];
+
 pub fn data_units() -> impl Iterator<Item = Phrase> {
-    let units = [
-        ("blocks", "个数据块"),
-        ("catalogs", "个元数据目录"),
-        ("cluster states", "份集群状态"),
-        ("data trees", "棵数据树"),
-        ("databases", "个数据库"),
-        ("keyspaces", "个键空间"),
-        ("metadata logs", "份元数据日志"),
-        ("namespaces", "个命名空间"),
-        ("partitions", "个分区"),
-        ("principal databases", "个主体数据库"),
-        ("shards", "个分片"),
-        ("tablets", "个分片"),
-    ];
-    units.into_iter().map(|(english, chinese)| Phrase::new(english, chinese))
+    UNITS.into_iter().map(|(unit, chinese)| Phrase::new(unit, chinese))
 }
 
 fn destroyed(data: &DestroyedData) -> Phrase {
     let DestroyedData { store, unit, lost, total, is_estimate } = data;
     // A user of the library can register a system with its own unit.
-    let unit = data_units().find(|it| it.english == *unit).map_or(unit.clone(), |it| it.chinese);
+    let known = UNITS.iter().find(|(stored, _)| stored == unit);
+    let unit = known.map_or(unit.as_str(), |(_, chinese)| chinese);
     let about = if *is_estimate { "约" } else { "" };
     Phrase::new(data.to_string(), format!("{store} 原有的 {total} {unit}中丢失了{about} {lost}"))
 }

@@ -335,9 +335,7 @@ fn application(answer: &Answer<'_>, at: usize, bill: &ApplicationBill) -> Applic
             disaster: computed.disaster,
             class: computed.disaster.class(),
             verdict: *verdict,
-            runs: figures.own.runs,
-            split_brain_grade: figures.own.split_brain,
-            degraded_s: Seconds(figures.own.degraded),
+            figures: figures.own.clone(),
             restore: restore.map(|restore| RestorePlan {
                 from: name(restore.from),
                 onto: name(restore.onto),

@@ -1,13 +1,16 @@
 //! The result of planning. It is serialised as `hadr.plan/1`, which docs/reference/output.md
 //! describes.
 
-use hadr_campaign::Grade;
+use std::sync::Arc;
+
 use hadr_campaign::assessment::{Confidence, TargetVerdict};
+use hadr_campaign::{CellFigures, Grade};
+use hadr_measure::undecided::Undecided;
 use hadr_notes::Notes;
 use hadr_recovery::basis::Basis;
 use hadr_recovery::cost::CostParts;
-use hadr_recovery::{FailureClass, Figure, Seconds};
-use serde::Serialize;
+use hadr_recovery::{FailureClass, Figure, LabelledPhase, Seconds};
+use serde::{Serialize, Serializer};
 
 use crate::blueprint::Blueprint;
 use crate::design::{Systems, Timeouts};
@@ -457,13 +460,25 @@ pub struct DisasterResult {
     pub disaster: Disaster,
     pub class: FailureClass,
     pub verdict: TargetVerdict,
-    pub runs: usize,
-    pub split_brain_grade: Grade,
-    /// The longest time in any run for which requests were served, but slowly.
-    pub degraded_s: Seconds,
+    /// Of the application's scenario. `rto` and `rpo` add what that cannot show.
+    #[serde(flatten, serialize_with = "figure_fields")]
+    pub figures: Arc<CellFigures>,
     pub restore: Option<RestorePlan>,
     pub rto: Measured,
     pub rpo: Measured,
+}
+
+fn figure_fields<S: Serializer>(figures: &CellFigures, serializer: S) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct Fields {
+        runs: usize,
+        split_brain_grade: Grade,
+        degraded_s: Seconds,
+    }
+
+    let CellFigures { runs, split_brain, degraded, .. } = *figures;
+    Fields { runs, split_brain_grade: split_brain, degraded_s: Seconds(degraded) }
+        .serialize(serializer)
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -481,34 +496,24 @@ pub struct Measured {
     pub figure: Figure,
     pub worst: Figure,
     pub target_s: Option<Seconds>,
-    pub phases: Vec<Phase>,
+    #[serde(serialize_with = "phase_fields")]
+    pub phases: Vec<LabelledPhase>,
     /// The part that the application's scenario cannot show.
     #[serde(skip)]
     pub added_to_scenario: Seconds,
 }
 
-#[derive(Clone, Debug, Serialize)]
-pub struct Phase {
-    pub name: String,
-    pub s: Seconds,
-    pub basis: Basis,
-    #[serde(skip)]
-    pub kind: PhaseKind,
-}
+fn phase_fields<S: Serializer>(phases: &[LabelledPhase], serializer: S) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct Fields<'a> {
+        name: &'a str,
+        s: Seconds,
+        basis: Basis,
+    }
 
-/// The phases that reports single out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PhaseKind {
-    Restore,
-    /// Any other phase that the application's own scenario shows.
-    Other,
-    /// The wait for restore bandwidth that applications share.
-    RestoreWait,
-    ScaleUp,
-    /// The investigation of ransomware, and the wait for clean servers.
-    Cleaning,
-    /// The lag that the peak load of all applications on the link adds.
-    SharedLink,
+    let fields =
+        phases.iter().map(|phase| Fields { name: &phase.name, s: phase.s, basis: phase.basis });
+    serializer.collect_seq(fields)
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -668,7 +673,7 @@ pub struct Rejection {
     pub figure: Figure,
     pub target_s: Option<Seconds>,
     pub verdict: TargetVerdict,
-    pub unknown_because: Option<String>,
+    pub unknown_because: Option<Undecided>,
     /// The name of the figure's longest phase.
     pub longest_phase: Option<String>,
 }

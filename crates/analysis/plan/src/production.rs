@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use hadr_campaign::assessment::{Confidence, TargetVerdict, Targets};
-use hadr_recovery::basis::Basis;
+use hadr_recovery::basis::PhaseKind;
 use hadr_recovery::{FailureClass, Figure, Seconds};
 use serde::Serialize;
 
@@ -14,7 +14,7 @@ use crate::Disaster;
 use crate::arithmetic::{COPY_INTERVALS, Deployment};
 use crate::design::{Home, Systems, placement};
 use crate::estate::{Application, Estate, Measure, Target};
-use crate::outcome::{DisasterResult, Measured, Phase, PhaseKind};
+use crate::outcome::{DisasterResult, Measured};
 
 /// The failures that a cluster must survive without any copy.
 pub const CLASSES: [FailureClass; 2] = [FailureClass::Host, FailureClass::Rack];
@@ -157,12 +157,10 @@ fn raise(measured: &mut Measured, figure: Figure) -> bool {
     let is_worse = measured.figure < figure && measured.figure.s != figure.s;
     if is_worse {
         match figure.s.zip(measured.figure.s) {
-            Some((today, design)) => measured.phases.push(Phase {
-                name: "production".to_owned(),
-                s: Seconds(today.0.saturating_sub(design.0)),
-                basis: Basis::Simulated,
-                kind: PhaseKind::Other,
-            }),
+            Some((today, design)) => {
+                let slower_by = today.0.saturating_sub(design.0);
+                measured.phases.push(PhaseKind::Production.lasting(slower_by));
+            }
             None => measured.phases.clear(),
         }
         (measured.figure, measured.worst) = (figure, measured.worst.max(figure));

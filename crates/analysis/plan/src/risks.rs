@@ -32,7 +32,7 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
         let (deployment, choice) = (&part.deployment, part.deployment.choice);
         let loses = |disaster| deployment.route(disaster).is_none();
         let grade =
-            plan.results.iter().map(|result| result.split_brain_grade).max().unwrap_or_default();
+            plan.results.iter().map(|result| result.figures.split_brain).max().unwrap_or_default();
         let repeats = plan.systems.has(System::Kafka) || plan.systems.has(System::Yarn);
         let is_slow = choice.is_stretched && deployment.is_outside_region(setup.partner);
         let is_fenced_by_staff =
@@ -52,7 +52,10 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
                 RiskKind::Divergence,
             ),
             (is_slow, RiskKind::SlowWrites),
-            (plan.results.iter().any(|it| LONG_DEGRADATION < it.degraded_s.0), RiskKind::Degraded),
+            (
+                plan.results.iter().any(|result| LONG_DEGRADATION < result.figures.degraded),
+                RiskKind::Degraded,
+            ),
             (choice.is_stretched, RiskKind::PartnerInSync),
             (grade == Grade::StaleReads, RiskKind::StaleReads),
             (

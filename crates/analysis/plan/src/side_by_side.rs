@@ -21,9 +21,7 @@ use crate::describe::{self, Answer, WhatIfs};
 use crate::design::{System, Timeouts};
 use crate::estate::{Estate, Target, Targets};
 use crate::finalist::Finalist;
-use crate::outcome::{
-    ApplicationPlan, Assumed, DisasterResult, Outcome, PhaseKind, Plan, Rejection, Today,
-};
+use crate::outcome::{ApplicationPlan, Assumed, DisasterResult, Outcome, Plan, Rejection, Today};
 use crate::planner::{Effort, Planner};
 use crate::search::{Query, Search};
 use crate::simulator::Simulator;
@@ -105,7 +103,7 @@ impl Survey {
 
     /// The worst under any disaster.
     pub fn split_brain(&self) -> Grade {
-        self.results().map(|result| result.split_brain_grade).max().unwrap_or_default()
+        self.results().map(|result| result.figures.split_brain).max().unwrap_or_default()
     }
 
     /// The median latency of the slowest kind of write.
@@ -285,7 +283,7 @@ fn rto_under(application: &ApplicationPlan, disaster: Disaster) -> Option<Figure
         // Without snapshots, deleted files are restored as after ransomware, onto the same servers.
         None if disaster == Disaster::FilesDeleted && has_files => {
             let rto = &result(Disaster::Ransomware)?.rto;
-            let cleaning = rto.phases.iter().filter(|phase| phase.kind == PhaseKind::Cleaning);
+            let cleaning = rto.phases.iter().filter(|phase| phase.kind.is_cleaning());
             let rest = cleaning.fold(rto.figure.s, |rest, phase| {
                 rest.map(|rest| Seconds(rest.0.saturating_sub(phase.s.0)))
             });

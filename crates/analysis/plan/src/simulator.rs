@@ -66,7 +66,7 @@ pub(crate) struct Simulator<'a> {
     disasters: BTreeMap<Disaster, hadr_scenario::Disaster>,
     runs: BTreeMap<Key<Rc<str>>, CellRuns>,
     latencies: BTreeMap<Variant, Option<Latency>>,
-    figures: BTreeMap<Key<Identity>, Rc<CellFigures>>,
+    figures: BTreeMap<Key<Identity>, Arc<CellFigures>>,
 }
 
 impl<'a> Simulator<'a> {
@@ -130,16 +130,16 @@ impl<'a> Simulator<'a> {
         part: &Part<'_>,
         disasters: &[Disaster],
         seeds: Range<u64>,
-    ) -> Result<Vec<Rc<CellFigures>>, PlanError> {
+    ) -> Result<Vec<Arc<CellFigures>>, PlanError> {
         let key = |disaster: &Disaster| (part.identity().clone(), *disaster, seeds.start);
-        let has_too_few = |known: &Rc<CellFigures>| (known.runs as u64) < seeds.end - seeds.start;
+        let has_too_few = |known: &Arc<CellFigures>| (known.runs as u64) < seeds.end - seeds.start;
         let mut missing = Vec::from_iter(BTreeSet::from_iter(disasters.iter().copied()));
         missing.retain(|disaster| self.figures.get(&key(disaster)).is_none_or(has_too_few));
 
         if !missing.is_empty() {
             missing.iter().try_for_each(|disaster| self.load_disaster(*disaster))?;
             let figures = self.measure(step, part, &missing, seeds.clone())?;
-            self.figures.extend(missing.iter().map(key).zip(figures.into_iter().map(Rc::new)));
+            self.figures.extend(missing.iter().map(key).zip(figures.into_iter().map(Arc::new)));
         }
         Ok(disasters.iter().map(|disaster| self.figures[&key(disaster)].clone()).collect())
     }

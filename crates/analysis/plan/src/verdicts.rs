@@ -1,12 +1,14 @@
 //! Tests a finalist against its targets, by the rules of `hadr compare`.
 
 use std::ops::Range;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use hadr_campaign::assessment::{Confidence, Sample, TargetVerdict, Targets};
 use hadr_campaign::{CellFigures, Grade, next_run_count};
 use hadr_core::engine::time::SimDuration;
+use hadr_measure::undecided::{Affects, Undecided};
 use hadr_recovery::{Figure, Seconds};
+use hadr_text::Phrase;
 
 use crate::arithmetic::Deployment;
 use crate::choice::Candidate;
@@ -59,9 +61,9 @@ impl Rule {
 /// The runs behind the figures of one disaster.
 #[derive(Clone)]
 pub(crate) struct Figures {
-    pub(crate) own: Rc<CellFigures>,
+    pub(crate) own: Arc<CellFigures>,
     /// Those of another disaster, if the recovery [follows its procedure](Computed::simulated_as).
-    pub(crate) of_rto: Rc<CellFigures>,
+    pub(crate) of_rto: Arc<CellFigures>,
 }
 
 impl Figures {
@@ -104,7 +106,7 @@ impl From<PlanError> for Stop {
 }
 
 pub(crate) fn sample(figures: &Figures, measure: Measure) -> &Sample {
-    let samples = &figures.of(measure).samples;
+    let samples = &figures.of(measure).judged.samples;
     if measure == Measure::Rto { &samples.rto } else { &samples.rpo }
 }
 
@@ -118,6 +120,15 @@ pub(crate) fn tail(
     let mut figure = sample(figures, measure).tail(confidence);
     figure.s = figure.s.map(|own| Seconds(own.0.saturating_add(computed.added(measure))));
     figure
+}
+
+/// Why a verdict is unknown although every run was measured, and no model has a limit.
+fn below_resolution() -> Undecided {
+    let reason = Phrase::new(
+        "the target is below the resolution of the simulated requests",
+        "目标过短，小于仿真中请求的间隔",
+    );
+    Undecided::unmeasured(Affects::Rto, reason)
 }
 
 /// The runs of an application under one disaster, compared with its targets.
@@ -323,7 +334,10 @@ impl Judge<'_> {
         rejection.measure = Some(Measure::WriteLatency);
         rejection.target_s = Some(Seconds(limit));
         rejection.figure = p99.map_or(Figure::UNKNOWN, Figure::value);
-        rejection.unknown_because = p99.is_none().then(|| "no write was acknowledged".to_owned());
+        rejection.unknown_because = p99.is_none().then(|| {
+            let reason = Phrase::new("no write was acknowledged", "没有任何写入得到确认");
+            Undecided::unmeasured(Affects::AllFigures, reason)
+        });
         Err(Stop::Rejected { part: self.at, constraint: Constraint::WriteLatency(p99), rejection })
     }
 
@@ -435,7 +449,10 @@ impl Judge<'_> {
             let only = |wanted| (measure == wanted).then_some(limit.0);
             let mut targets = Targets::new(only(Measure::Rto), only(Measure::Rpo), None);
             targets.confidence = self.rule.confidence;
-            (figures.of(measure).samples.verdict(computed.disaster.class(), &targets), measure)
+            (
+                figures.of(measure).judged.samples.verdict(computed.disaster.class(), &targets),
+                measure,
+            )
         });
         let worst = verdicts.max_by_key(|(verdict, _)| *verdict);
         let (verdict, measure) = worst.unwrap_or((TargetVerdict::Met, Measure::Rto));
@@ -454,7 +471,7 @@ impl Judge<'_> {
         let least_target =
             better.map(|it| it.from_s.0.saturating_add(added)).find(|it| limit < *it);
         // No looser target helps a design whose recovery time is unknown.
-        let rto_unknown_because = sample(figures, Measure::Rto).unknown_because();
+        let rto_unknown_because = sample(figures, Measure::Rto).unmeasured();
         let never_returns = verdict == TargetVerdict::Unknown && rto_unknown_because.is_some();
         let is_permanent = sample(figures, Measure::Rpo).worst() == Figure::PERMANENT;
         let choice = self.part.deployment.choice;
@@ -479,10 +496,9 @@ impl Judge<'_> {
         let phases = measured(self.rule, self.part, computed, figures, measure).phases;
         rejection.longest_phase = phases.into_iter().max_by_key(|it| it.s).map(|it| it.name);
         let own_limit = Seconds(limit.saturating_sub(added));
-        let reason = own.undecided_because(own_limit, confidence).or(rto_unknown_because);
-        let unresolved = (verdict == TargetVerdict::Unknown)
-            .then_some("the target is below the resolution of the simulated requests");
-        rejection.unknown_because = reason.or(unresolved).map(str::to_owned);
+        let reason = own.undecided_for(own_limit, confidence).or(rto_unknown_because);
+        let unresolved = || (verdict == TargetVerdict::Unknown).then(below_resolution);
+        rejection.unknown_because = reason.cloned().or_else(unresolved);
         Stop::Rejected { part: self.at, constraint: Constraint::Misses(miss), rejection }
     }
 }

@@ -50,6 +50,21 @@ pub enum PhaseKind {
     BackupInterval,
     ReplicationLag,
     SkippedRecords,
+
+    // Only a plan has the others, since one application's scenario cannot show them.
+    /// The wait for restore bandwidth that applications share.
+    RestoreWait,
+    RestoreSteps,
+    ScaleUp,
+    TableLocations,
+    BrokerSearch,
+    UnflushedEdits,
+    MirrorStall,
+    BackupRun,
+    /// The lag that the peak load of all applications on a link adds.
+    SharedLink,
+    /// The time by which today's cluster is slower than the design's.
+    Production,
 }
 
 /// A part of an RTO or RPO.
@@ -65,7 +80,7 @@ pub struct LabelledPhase {
 }
 
 impl PhaseKind {
-    pub(super) fn lasting(self, duration: SimDuration) -> LabelledPhase {
+    pub fn lasting(self, duration: SimDuration) -> LabelledPhase {
         use Basis::{Assumed, Computed, Simulated};
         use TracedPhase::{
             ClientRestart, ClientWait, Decision, FaultWait, Idle, OnCall, Protocol, Runbook,
@@ -101,6 +116,16 @@ impl PhaseKind {
             Self::BackupInterval => added("backup-interval", Computed),
             Self::ReplicationLag => added("replication-lag", Computed),
             Self::SkippedRecords => added("skipped-records", Computed),
+            Self::RestoreWait => added("restore-wait", Computed),
+            Self::RestoreSteps => added("restore-steps", Assumed),
+            Self::ScaleUp => added("scale-up", Assumed),
+            Self::TableLocations => added("table-locations", Assumed),
+            Self::BrokerSearch => added("broker-search", Computed),
+            Self::UnflushedEdits => added("unflushed-edits", Assumed),
+            Self::MirrorStall => added("mirror-stall", Assumed),
+            Self::BackupRun => added("backup-run", Computed),
+            Self::SharedLink => added("shared-link", Computed),
+            Self::Production => in_run("production", Simulated),
         };
         LabelledPhase { name: name.to_owned(), s: Seconds(duration), computed, basis, kind: self }
     }
@@ -110,6 +135,11 @@ impl PhaseKind {
     pub const fn is_operator_work(self) -> bool {
         use TracedPhase::{Decision, OnCall, Runbook};
         matches!(self, Self::Traced(OnCall | Decision | Runbook))
+    }
+
+    /// Whether it is the investigation of ransomware, or the wait for clean servers.
+    pub const fn is_cleaning(self) -> bool {
+        matches!(self, Self::Investigation | Self::CleanServers)
     }
 
     const fn is_site_failover(self) -> bool {
@@ -127,10 +157,6 @@ pub(super) fn total<'a>(phases: impl IntoIterator<Item = &'a LabelledPhase>) -> 
     phases.into_iter().fold(SimDuration::ZERO, |sum, phase| sum.saturating_add(phase.s.0))
 }
 
-pub const fn basis_of(phase: &LabelledPhase) -> Basis {
-    phase.basis
-}
-
 /// Whether the duration is an input: a lead time, the length of a fault, or operators' time.
 pub fn is_assumed(phase: &LabelledPhase) -> bool {
     phase.basis == Basis::Assumed
@@ -140,11 +166,6 @@ pub fn is_assumed(phase: &LabelledPhase) -> bool {
 pub const fn is_repair(phase: &LabelledPhase) -> bool {
     use PhaseKind::{ForcedStart, HostReplacement, ManualRestart, RackReplacement};
     matches!(phase.kind, ForcedStart | HostReplacement | ManualRestart | RackReplacement)
-}
-
-/// Whether data is transferred from a backup or a mirror.
-pub fn is_restore(phase: &LabelledPhase) -> bool {
-    phase.kind == PhaseKind::Restore
 }
 
 /// Separates the wait for a fault's end, or for a scheduled command, from the phases that hide it.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_faults::{Fault, Kind};
+use hadr_measure::rto_level::RtoLevel;
 use hadr_runner::record::{FaultRecord, Record, ServiceRecord};
 use hadr_scenario::model::ProcessSpec;
 
@@ -172,7 +173,8 @@ impl RecoveryModel {
         // Readers audit nothing, so only the writers show that deleted files had no copy.
         let is_permanent = |writer: &ServiceRecord| {
             writer.name == "hdfs-write"
-                && self.rpo(record, writer, Survival::Home).0 == Figure::PERMANENT
+                && self.rpo(record, writer, RtoLevel::Service, Survival::Home).0
+                    == Figure::PERMANENT
         };
         if self.failure.deletion.is_some()
             && service.name == FILE_READ

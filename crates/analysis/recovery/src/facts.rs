@@ -10,8 +10,8 @@ use hadr_scenario::model::ProcessSpec;
 use crate::forced_start::ForcedCommand;
 use crate::layout::links::Links;
 use crate::layout::streams::Mirroring;
-use crate::model_limits::PossibleLimit;
 use crate::stores::{Finder, Group, Store};
+use crate::undecided::PossibleLimit;
 
 /// A role of which each process stores only some of the data.
 pub struct ShardedRole(pub &'static str);

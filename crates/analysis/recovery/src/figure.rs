@@ -67,6 +67,12 @@ impl Figure {
     }
 }
 
+impl Default for Figure {
+    fn default() -> Figure {
+        Figure::UNKNOWN
+    }
+}
+
 impl Ord for Figure {
     fn cmp(&self, other: &Figure) -> Ordering {
         (self.s.is_none(), self.s, self.kind).cmp(&(other.s.is_none(), other.s, other.kind))

@@ -73,7 +73,7 @@ impl RecoveryModel {
     fn is_unrecovered(&self, record: &Record) -> bool {
         self.surviving(record).any(|service| match self.ignores_slow_requests {
             true => record.service_level(service).is_down(),
-            false => is_unrecovered(record, service),
+            false => is_unrecovered(record, &service.name, &service.measure),
         })
     }
 

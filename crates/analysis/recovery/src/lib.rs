@@ -3,7 +3,6 @@
 //! No computed phase depends on when the run ended. docs/reference/recovery-arithmetic.md has the
 //! formulas.
 
-mod apply;
 pub mod backup_data;
 pub mod backup_volumes;
 pub mod basis;
@@ -11,24 +10,27 @@ mod computed_loss;
 mod copies;
 pub mod cost;
 mod doubts;
+mod estimate;
 pub mod facts;
 mod failure;
 mod figure;
 pub mod forced_start;
 mod horizon;
 pub mod layout;
+mod lengthen;
 mod measurement_limits;
-pub mod model_limits;
 mod operators;
 pub mod pricing;
 mod protection;
 mod remedy;
+mod reported;
 mod restore;
 mod restore_points;
 mod rpo;
 mod rto;
 pub mod stores;
 mod trials;
+pub mod undecided;
 pub mod volumes;
 pub mod year;
 
@@ -47,20 +49,20 @@ use hadr_runner::{Prefix, Sequel};
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
-use serde::Serialize;
 
-pub use self::apply::measure_with;
 pub use self::basis::LabelledPhase;
 use self::copies::Copies;
+pub use self::estimate::Estimate;
 use self::failure::DisasterEffects;
 pub use self::failure::FailureClass;
 pub use self::failure::detection_delay;
 pub use self::figure::{Figure, FigureKind, Seconds};
 pub use self::horizon::{AUTOMATIC, Verification};
-use self::model_limits::PossibleLimit;
+pub use self::lengthen::measure_with;
 pub use self::operators::OperatorTime;
 use self::stores::{Finder, Store};
 use self::trials::{TrialResults, Trials};
+use self::undecided::PossibleLimit;
 use crate::volumes::Volumes;
 
 /// The recovery arithmetic of one design under one disaster.
@@ -104,22 +106,6 @@ struct SoleNameNode {
     secondary: String,
 }
 
-/// The RTO and RPO of one service in one run, including the computed phases.
-#[derive(Clone, Debug, Serialize)]
-pub struct Estimate {
-    pub service: String,
-    pub rto: Figure,
-    pub rto_phases: Vec<LabelledPhase>,
-    /// For a disaster at the worst moment of the copy cycle.
-    pub rpo: Figure,
-    pub rpo_phases: Vec<LabelledPhase>,
-    /// Why the RTO or the RPO is unknown.
-    pub unknown_because: Option<String>,
-    /// How long corruption goes unnoticed. The RTO starts after it, and the RPO ends before it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub detection_delay_s: Option<Seconds>,
-}
-
 /// The length below which an outage can go unnoticed: the gap between requests plus the latency
 /// threshold, rounded up to whole seconds.
 pub fn resolution(measure: &ServiceMeasure) -> SimDuration {
@@ -131,11 +117,15 @@ pub fn resolution(measure: &ServiceMeasure) -> SimDuration {
 pub fn switched_at(record: &Record) -> Option<SimTime> {
     let first = |name| record.moments.iter().find(|event| event.name == name).map(|event| event.at);
     // A design without a [runbook] records only its decision, which may still be cancelled.
-    let has_moved = record.services.iter().any(|service| {
-        service.phases.iter().any(|phase| record.phase_kind(phase) == TracedPhase::Runbook)
-            || service.measure.loss.is_some_and(|loss| 0 < loss.lost_ops)
-    });
-    first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved))
+    let has_moved = || {
+        let of_outages = record.services.iter().flat_map(|service| &service.phases);
+        let of_interruptions = record.evidence.services.values().flat_map(|level| &level.phases);
+        let mut phases = of_outages.chain(of_interruptions);
+        let mut losses = record.services.iter().filter_map(|service| service.measure.loss);
+        phases.any(|phase| record.phase_kind(phase) == TracedPhase::Runbook)
+            || losses.any(|loss| 0 < loss.lost_ops)
+    };
+    first("sites/switched").or_else(|| first("sites/leads").filter(|_| has_moved()))
 }
 
 /// When the last failure that ends did so. The end of a surge brings no server or site back.
@@ -150,25 +140,9 @@ fn disaster_at(record: &Record) -> SimTime {
 }
 
 /// Whether the run ended in an outage. Servers can report one that no request has met.
-fn is_unrecovered(record: &Record, service: &ServiceRecord) -> bool {
-    let level = record.evidence.services.get(&service.name);
-    service.measure.rto.censored() || level.is_some_and(ServiceLevel::is_down)
-}
-
-/// Whether `service` is stated as [`Record::at_service_level`] states it.
-fn is_at_service_level(record: &Record, service: &ServiceRecord) -> bool {
-    record.evidence.services.get(&service.name).is_some_and(|level| {
-        let outages = service.measure.outages.iter().map(|outage| (outage.from, outage.to));
-        level.downtime() == service.measure.rto
-            && outages.eq(level.interruptions.iter().map(|one| (one.from, one.to)))
-    })
-}
-
-/// The part of the RTO that lies outside the worst outage. Only the service level has one.
-fn other_interruptions(record: &Record, service: &ServiceRecord) -> SimDuration {
-    let worst = worst_outage(&service.measure).filter(|_| is_at_service_level(record, service));
-    let others = |worst: &Outage| service.measure.rto.span().saturating_sub(worst.rto.span());
-    worst.map(others).unwrap_or_default()
+fn is_unrecovered(record: &Record, service: &str, measure: &ServiceMeasure) -> bool {
+    let level = record.evidence.services.get(service);
+    measure.rto.censored() || level.is_some_and(ServiceLevel::is_down)
 }
 
 fn elapsed(from: SimTime, to: SimTime) -> SimDuration {
@@ -275,63 +249,13 @@ impl RecoveryModel {
 
     /// Whether a repair was simulated for the run, and left a service down.
     pub fn has_failed_repair(&self, record: &Record) -> bool {
-        self.repairs(record).service_level.values().any(|trial| trial.recovered_after.is_none())
+        let mut trials = self.repairs(record).trials.service.values();
+        trials.any(|trial| trial.recovered_after.is_none())
     }
 
     /// The terabytes stored, and changed per day.
     pub const fn volumes_tb(&self) -> (f64, f64) {
         (self.volumes.stored_tb, self.volumes.changed_tb_per_day)
-    }
-
-    /// One estimate for each service of a run as it was simulated, or of its
-    /// [service level](Record::at_service_level).
-    ///
-    /// A restart or replacement counts only if [`Self::of_run`] or [`Self::verified`] has tried it.
-    pub fn estimates(&self, record: &Record) -> Vec<Estimate> {
-        let estimate = |service: &ServiceRecord| {
-            let estimate = self.estimate(record, service);
-            // More evidence could not make the loss of all copies any better.
-            match record.missing_evidence(service).filter(|_| estimate.rpo != Figure::PERMANENT) {
-                None => estimate,
-                unknown_because => Estimate {
-                    rto: Figure::UNKNOWN,
-                    rto_phases: Vec::new(),
-                    unknown_because,
-                    ..estimate
-                },
-            }
-        };
-        record.services.iter().map(estimate).collect()
-    }
-
-    /// The estimate from what the run has observed.
-    fn estimate(&self, record: &Record, service: &ServiceRecord) -> Estimate {
-        if let Some(restored) = self.restored_estimate(record, service) {
-            return restored;
-        }
-
-        let survival = self.survival(record, service);
-        let (rpo, rpo_phases) = self.rpo(record, service, survival);
-        let rto = self.rto(record, service, survival, rpo);
-
-        let doubt = self.doubt(record, service, survival);
-        let service = service.name.clone();
-        let unaudited = || format!("the run cannot show how many writes {service} has lost");
-        let unknown_because = rto
-            .as_ref()
-            .err()
-            .cloned()
-            .or_else(|| (rpo == Figure::UNKNOWN).then(|| doubt.unwrap_or_else(unaudited)));
-        let (rto, rto_phases) = rto.unwrap_or((Figure::UNKNOWN, Vec::new()));
-        Estimate {
-            service,
-            rto,
-            rto_phases,
-            rpo,
-            rpo_phases,
-            unknown_because,
-            detection_delay_s: None,
-        }
     }
 
     fn copies_of(&self, service: &ServiceRecord) -> &Copies {

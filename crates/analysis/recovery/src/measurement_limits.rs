@@ -7,96 +7,139 @@ use std::collections::BTreeSet;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::MirrorLag;
-use hadr_measure::model_limit::{ModelLimit, Understated};
+use hadr_measure::undecided::{Affects, Excess, Undecided};
 use hadr_runner::record::{Record, ServiceRecord};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use crate::basis::PhaseKind;
 use crate::stores::STREAM_LAG;
 use crate::{Estimate, Figure, elapsed};
 
-/// The most by which a bias can lower a figure of one service.
-type Excess = fn(&Record, &ServiceRecord) -> SimDuration;
-
-/// Each bias with its measure, its cause and its remedy.
-const BIASES: [(Excess, Understated, &str, &str); 4] = [
-    (
-        earlier_onsets,
-        Understated::Rto,
-        "an outage is measured from the last of several faults that are close together",
-        "inject them at the same time",
-    ),
-    (
-        split_outage,
-        Understated::Rto,
-        "no request succeeded between two outages",
-        "increase the request rate or run.stability",
-    ),
-    (
-        later_loss_of_source,
-        Understated::Rpo,
-        "the writes that a copy skipped are measured to an earlier fault than the last",
-        "test the faults separately",
-    ),
-    (
-        possible_loss,
-        Understated::Rpo,
-        "a log lost an entry that may belong to any of several concurrent writes",
-        "use a workload that reads its writes back",
-    ),
-];
-
-/// Whether a run has a gap in its evidence that nothing bounds.
-type IsBlind = fn(&Record) -> bool;
-
-/// Each such gap with its measure, its cause and its remedy.
-const BLIND_SPOTS: [(IsBlind, Understated, &str, &str); 2] = [
-    (
-        contradicts_audit,
-        Understated::Rpo,
-        "the audit found no loss, but a violated property shows that a server lacks a write",
-        "examine that violation with `hadr run`",
-    ),
-    (
-        has_doubtful_copy,
-        Understated::CopyLag,
-        "a copy may hold writes that its source lost, instead of those that reused their positions",
-        "keep the source from losing acknowledged writes",
-    ),
-];
-
-pub(crate) fn of(record: &Record) -> impl Iterator<Item = ModelLimit> {
-    let biases = BIASES.into_iter().filter_map(move |(excess, measure, cause, remedy)| {
-        let excesses = record.services.iter().map(|service| excess(record, service));
-        let excess = excesses.max().filter(|excess| !excess.is_zero())?;
-        Some(limit(measure, Some(excess), cause, remedy))
-    });
-    let blind_spots = BLIND_SPOTS.into_iter().filter(move |(is_blind, ..)| is_blind(record));
-    biases.chain(blind_spots.map(|(_, measure, cause, remedy)| limit(measure, None, cause, remedy)))
+/// A way in which a measurement can be too low.
+struct Weakness {
+    affects: Affects,
+    cause: StaticPhrase,
+    /// An imperative sentence without its full stop.
+    remedy: StaticPhrase,
+    /// `None` if the run does not have this weakness.
+    excess_in: fn(&Record) -> Option<Excess>,
 }
 
-fn limit(
-    measure: Understated,
-    excess: Option<SimDuration>,
-    cause: &str,
-    remedy: &str,
-) -> ModelLimit {
-    let seconds = excess.map(|excess| excess.as_millis().div_ceil(1_000).max(1));
-    let bound = seconds.map(|more| format!(", or allow {more} s more")).unwrap_or_default();
-    ModelLimit { measure, excess, reason: format!("{cause}; to settle this, {remedy}{bound}") }
+const WEAKNESSES: [Weakness; 6] = [
+    Weakness {
+        affects: Affects::Rto,
+        cause: StaticPhrase::new(
+            "an outage is measured from the last of several faults that are close together",
+            "几个故障相隔很近，而中断从最后一个算起",
+        ),
+        remedy: StaticPhrase::new("inject them at the same time", "同时注入这些故障"),
+        excess_in: |record| greatest_bias(record, earlier_onsets),
+    },
+    Weakness {
+        affects: Affects::Rto,
+        cause: StaticPhrase::new(
+            "no request succeeded between two outages",
+            "两次中断之间没有任何请求成功",
+        ),
+        remedy: StaticPhrase::new(
+            "increase the request rate or run.stability",
+            "提高请求速率或加大 run.stability",
+        ),
+        excess_in: |record| greatest_bias(record, split_outage),
+    },
+    Weakness {
+        affects: Affects::Rpo,
+        cause: StaticPhrase::new(
+            "the writes that a copy skipped are measured to an earlier fault than the last",
+            "副本漏掉的写入只算到较早的故障，而不是最后一个",
+        ),
+        remedy: StaticPhrase::new("test the faults separately", "分别测试这些故障"),
+        excess_in: |record| greatest_bias(record, later_loss_of_source),
+    },
+    Weakness {
+        affects: Affects::Rpo,
+        cause: StaticPhrase::new(
+            "a log lost an entry that may belong to any of several concurrent writes",
+            "日志丢失了一条记录，它可能属于几个并发写入中的任何一个",
+        ),
+        remedy: StaticPhrase::new(
+            "use a workload that reads its writes back",
+            "使用会回读自己写入的负载",
+        ),
+        excess_in: |record| greatest_bias(record, possible_loss),
+    },
+    Weakness {
+        affects: Affects::Rpo,
+        cause: StaticPhrase::new(
+            "the audit found no loss, but a violated property shows that a server lacks a write",
+            "校验没有发现丢失，但有一条被违反的性质表明某台服务器缺少写入",
+        ),
+        remedy: StaticPhrase::new(
+            "examine that violation with `hadr run`",
+            "用 hadr run 查看该违反情况",
+        ),
+        excess_in: |record| contradicts_audit(record).then_some(Excess::Unbounded),
+    },
+    Weakness {
+        affects: Affects::CopyLag,
+        cause: StaticPhrase::new(
+            "a copy may hold writes that its source lost, instead of those that reused their \
+             positions",
+            "副本中可能是源端已丢失的写入，而不是后来占用同一位置的写入",
+        ),
+        remedy: StaticPhrase::new(
+            "keep the source from losing acknowledged writes",
+            "避免源端丢失已确认的写入",
+        ),
+        excess_in: |record| has_doubtful_copy(record).then_some(Excess::Unbounded),
+    },
+];
+
+pub(crate) fn of(record: &Record) -> impl Iterator<Item = Undecided> {
+    WEAKNESSES.iter().filter_map(|&Weakness { affects, cause, remedy, excess_in }| {
+        Some(limit(affects, excess_in(record)?, cause, remedy))
+    })
+}
+
+/// The most by which `bias` can lower the figure of any service, unless that is zero.
+fn greatest_bias(
+    record: &Record,
+    bias: fn(&Record, &ServiceRecord) -> SimDuration,
+) -> Option<Excess> {
+    let biases = record.services.iter().map(|service| bias(record, service));
+    biases.max().filter(|greatest| !greatest.is_zero()).map(Excess::AtMost)
+}
+
+fn limit(affects: Affects, excess: Excess, cause: StaticPhrase, remedy: StaticPhrase) -> Undecided {
+    let allowance = excess.bound().map_or_else(Phrase::default, |bound| {
+        let seconds = bound.as_millis().div_ceil(1_000).max(1);
+        phrase!(", or allow {seconds} s more", "，或把目标放宽 {seconds} 秒")
+    });
+    let reason = phrase!(
+        "{cause}; to settle this, {remedy}{allowance}",
+        "{cause}。要得出结论，请{remedy}{allowance}",
+        cause,
+        remedy,
+        allowance,
+    );
+    Undecided { affects, excess, reason }
 }
 
 impl Estimate {
     /// The limit of an RPO that is only the assumed lag of continuous replication. The other
     /// plausible value is the most that a working copy lags. Real HBase lost up to 2 s of writes.
-    pub fn assumed_lag(&self) -> Option<ModelLimit> {
+    pub fn assumed_lag(&self) -> Option<Undecided> {
         let is_assumed = self.rpo == Figure::value(STREAM_LAG)
             && self.rpo_phases.iter().any(|phase| phase.kind == PhaseKind::ReplicationLag);
         is_assumed.then(|| {
             limit(
-                Understated::RpoUnderLoad,
-                Some(MirrorLag::MARGIN.saturating_sub(STREAM_LAG)),
-                "the lag of continuous replication is an assumption",
-                "measure it on a real cluster",
+                Affects::RpoUnderLoad,
+                Excess::AtMost(MirrorLag::MARGIN.saturating_sub(STREAM_LAG)),
+                StaticPhrase::new(
+                    "the lag of continuous replication is an assumption",
+                    "持续复制的延迟是一个假设",
+                ),
+                StaticPhrase::new("measure it on a real cluster", "在真实集群上测量它"),
             )
         })
     }
@@ -150,7 +193,8 @@ fn contradicts_audit(record: &Record) -> bool {
     /// A server's state lacks an entry that the log still has.
     const ABOVE_THE_LOG: [&str; 4] =
         ["log/complete", "service/linearizable", "session/consistent-reads", "state/converges"];
-    let violates = |property: &str| record.violations.iter().any(|it| it.property == property);
+    let violates =
+        |property: &str| record.violations.iter().any(|violation| violation.property == property);
     record.services.iter().any(|ServiceRecord { name, measure, facts, .. }| {
         let is_blind = match name.as_str() {
             // It counts a znode's versions, which unacknowledged writes can take over.

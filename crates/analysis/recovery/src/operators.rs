@@ -6,7 +6,7 @@ use hadr_core::engine::operator_work::{Task, TaskEnd};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::Loss;
 use hadr_measure::evidence::TracedPhase;
-use hadr_runner::record::{Record, ServiceRecord};
+use hadr_runner::record::{Record, ServiceMeasure};
 
 use super::basis::{PhaseKind, total};
 use super::{LabelledPhase, RecoveryModel, disaster_at, elapsed, switched_at, worst_outage};
@@ -95,13 +95,13 @@ impl RecoveryModel {
     pub(super) fn restate_phases(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measure: &ServiceMeasure,
         phases: &mut [LabelledPhase],
     ) {
         let Some(Failover { tasks, switched, .. }) = self.restatable_failover(record) else {
             return;
         };
-        let Some(outage) = worst_outage(&service.measure) else { return };
+        let Some(outage) = worst_outage(measure) else { return };
         let in_run = total(phases.iter().filter(|phase| !phase.computed));
         let ended = outage.onset + outage.rto.span();
         let has_waited = outage.onset < switched

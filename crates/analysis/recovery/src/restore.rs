@@ -5,23 +5,30 @@
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::mutation;
+use hadr_measure::rto_level::RtoLevel;
+use hadr_runner::measurement::Measurement;
 use hadr_runner::record::{Record, ServiceRecord};
 use hadr_scenario::DataDamage;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use super::basis::{PhaseKind, total};
 use super::copies::{ALL_PPM, Survival, failover_target};
 use super::doubts::is_staggered;
+use super::estimate::Breakdown;
 use super::failure::cuts_off;
 use super::figure::summed;
 use super::restore_points::RestorePoint;
-use super::rto::Phases;
+use super::rto::{Phases, unknown_recreation};
 use super::stores::{Cluster, Store};
 use super::{
     Estimate, Figure, LabelledPhase, RecoveryModel, Seconds, disaster_at, elapsed, healed_at,
     switched_at, worst_outage,
 };
 
-const LOST_REALM: &str = "no usable backup holds the KDC's principals, so no server can log in";
+const LOST_REALM: StaticPhrase = StaticPhrase::new(
+    "no usable backup holds the KDC's principals, so no server can log in",
+    "没有可用的备份保存 KDC 的主体，因此任何服务器都无法登录",
+);
 
 /// How a service gets back the data that no cluster has.
 pub(super) struct Restore {
@@ -77,8 +84,8 @@ impl RecoveryModel {
         let survivals = self.store_survivals(record, service);
         let worst = survivals.iter().map(|(_, survival)| *survival).max()?;
         // Only the clients' audit shows that a deletion has left no copy.
-        let is_deleted =
-            !worst.is_destroyed() && self.rpo(record, service, worst).0 == Figure::PERMANENT;
+        let is_deleted = !worst.is_destroyed()
+            && self.rpo(record, service, RtoLevel::Service, worst).0 == Figure::PERMANENT;
 
         let mut points = Vec::new();
         let mut is_into_standby = false;
@@ -120,38 +127,29 @@ impl RecoveryModel {
     pub(super) fn restored_estimate(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
     ) -> Option<Estimate> {
+        let service = measured.service;
         let is_damaged = self.is_damaged(record, service);
-        let (rto, rpo) = match self.restore(record, service) {
+        let (rto_phases, rpo) = match self.restore(record, service) {
             Some(restore) if let Some(reason) = self.too_small(&restore) => {
                 (Err(reason.clone()), Err(reason))
             }
             Some(restore) => {
-                let rto = match is_damaged {
-                    true if self.has_lost_realm() => Err(LOST_REALM.to_owned()),
-                    true => self.after_damage(record, service, restore.fill()),
-                    false => self.after_loss(record, service, &restore),
+                let rto_phases = match is_damaged {
+                    true if self.has_lost_realm() => Err(LOST_REALM.into()),
+                    true => self.after_damage(record, measured, restore.fill()),
+                    false => self.after_loss(record, measured, &restore),
                 };
-                (rto, self.restored_rpo(record, service, &restore))
+                (rto_phases, self.restored_rpo(record, measured, &restore))
             }
-            None if is_damaged => self.without_restore_point(record, service),
+            None if is_damaged => self.without_restore_point(record, measured),
             None => return None,
         };
 
-        let unknown_because = rto.as_ref().err().or(rpo.as_ref().err()).cloned();
-        let unknown = (Figure::UNKNOWN, Vec::new());
-        let (rto, rto_phases) = rto.map_or(unknown.clone(), summed);
-        let (rpo, rpo_phases) = rpo.unwrap_or(unknown);
-        Some(Estimate {
-            service: service.name.clone(),
-            rto,
-            rto_phases,
-            rpo,
-            rpo_phases,
-            unknown_because,
-            detection_delay_s: self.failure.detection_delay.map(Seconds),
-        })
+        let detection_delay_s = self.failure.detection_delay.map(Seconds);
+        let estimate = Estimate::new(&service.name, rto_phases.map(summed), rpo);
+        Some(Estimate { detection_delay_s, ..estimate })
     }
 
     /// Restored servers cannot log in with keys that the KDC no longer has.
@@ -160,14 +158,15 @@ impl RecoveryModel {
     }
 
     /// A backup of every system that is smaller than the data leaves some of it out.
-    fn too_small(&self, restore: &Restore) -> Option<String> {
+    fn too_small(&self, restore: &Restore) -> Option<Phrase> {
         let mut used = restore.points.iter().filter_map(|point| point.backup);
         let claims_all = used.any(|index| self.volumes.backups[index].policy.systems.is_empty());
         let held = self.volumes.backed_up_tb();
         let all = self.volumes.stored_tb;
         (claims_all && held < all).then(|| {
-            format!(
-                "the backups hold {held} of {all} TB; correct their stored_tb or that of [data]"
+            phrase!(
+                "the backups hold {held} of {all} TB; correct their stored_tb or that of [data]",
+                "备份只保存了 {all} TB 中的 {held} TB；请更正备份或 [data] 的 stored_tb",
             )
         })
     }
@@ -175,22 +174,25 @@ impl RecoveryModel {
     fn without_restore_point(
         &self,
         record: &Record,
-        service: &ServiceRecord,
-    ) -> (Result<Phases, String>, Result<(Figure, Phases), String>) {
-        let name = &service.name;
+        measured: &Measurement<'_>,
+    ) -> (Result<Phases, Phrase>, Breakdown) {
+        let service = measured.service;
+        let name = service.mention();
         let copies = self.copies_of(service);
         if let Some(job) = self.undescribed_backup(service) {
-            let reason = format!(
+            let reason = phrase!(
                 "{job} may hold the data of {name}, but its retention is unknown; describe it in a \
-                 [[backup]] table"
+                 [[backup]] table",
+                "{job} 可能保存着{name}的数据，但其保留期未知；请用 [[backup]] 表描述它",
+                name,
             );
             return (Err(reason.clone()), Err(reason));
         }
 
         let reload = PhaseKind::Reload.lasting(self.volumes.restore());
         let rto = match copies.is_bulk {
-            true => self.after_damage(record, service, reload),
-            false => Err(format!("{name} has lost data that takes an unknown time to recreate")),
+            true => self.after_damage(record, measured, reload),
+            false => Err(unknown_recreation(service)),
         };
         (rto, Ok((Figure::PERMANENT, Vec::new())))
     }
@@ -210,9 +212,10 @@ impl RecoveryModel {
     fn restored_rpo(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
         restore: &Restore,
-    ) -> Result<(Figure, Phases), String> {
+    ) -> Breakdown {
+        let service = measured.service;
         if !writes(service) {
             return Ok((Figure::NO_WRITES, Vec::new()));
         }
@@ -229,14 +232,17 @@ impl RecoveryModel {
         };
         let mut backups = restore.points.iter().filter_map(|point| point.backup);
         if is_staggered(record) && backups.any(is_hit) {
-            return Err(format!(
-                "an earlier fault may have stopped the backups of {}",
-                service.name
+            let name = service.mention();
+            return Err(phrase!(
+                "an earlier fault may have stopped the backups of {name}",
+                "更早的故障可能已使{name}的备份停止",
+                name,
             ));
         }
 
         let restored = restore.points.iter().map(|point| (point.rpo, point.rpo_phases.clone()));
-        let written = restore.written.map(|survival| self.rpo(record, service, survival));
+        let written =
+            restore.written.map(|survival| self.rpo(record, service, measured.level, survival));
         Ok(restored.chain(written).max_by_key(|(rpo, _)| *rpo).expect("a restore has a point"))
     }
 
@@ -244,23 +250,24 @@ impl RecoveryModel {
     fn after_loss(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
         restore: &Restore,
-    ) -> Result<Phases, String> {
-        let outage = worst_outage(&service.measure);
+    ) -> Result<Phases, Phrase> {
+        let Measurement { service, measure, .. } = measured;
+        let outage = worst_outage(measure);
         let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
         let mut fill = restore.fill();
         if !restore.is_into_standby {
             let mut stores = self.copies_of(service).stores.iter();
             return match self.is_cut_short && stores.any(|store| !store.standbys.is_empty()) {
                 // A longer run might have failed over.
-                true => Err(self.not_repaired(record, service)),
+                true => Err(self.not_repaired(record, measured)),
                 false => Ok(self.rebuild(record, onset, fill)),
             };
         }
 
-        let Some(mut phases) = self.until_served(record, service, onset) else {
-            return Err(self.not_repaired(record, service));
+        let Some(mut phases) = self.until_served(record, measured, onset) else {
+            return Err(self.not_repaired(record, measured));
         };
         // The stores are filled side by side, so the slowest one counts.
         if let Some(own) = self.standby_restore().filter(|_| restore.uses_mirror) {
@@ -274,17 +281,20 @@ impl RecoveryModel {
     fn after_damage(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
         fill: LabelledPhase,
-    ) -> Result<Phases, String> {
+    ) -> Result<Phases, Phrase> {
+        let Measurement { service, measure, .. } = measured;
         if self.failure.broken.is_some() {
-            let name = &service.name;
-            return Err(format!(
-                "the disaster both damages the data of {name} and breaks hardware"
+            let name = service.mention();
+            return Err(phrase!(
+                "the disaster both damages the data of {name} and breaks hardware",
+                "该灾难既损坏{name}的数据，又损毁硬件",
+                name,
             ));
         }
         let damaged_at = self.damaged_at(record).unwrap_or(record.ended_at);
-        let outage = worst_outage(&service.measure).filter(|outage| damaged_at <= outage.onset);
+        let outage = worst_outage(measure).filter(|outage| damaged_at <= outage.onset);
         let restarted_at = healed_at(record).unwrap_or(damaged_at);
 
         // Requests that succeed before the restart, or at another site, get damaged data.
@@ -292,14 +302,14 @@ impl RecoveryModel {
             mutation!("recovery/failover-undoes-damage", switched_at(record).is_some(), false);
         // If requests fail at once, an outage ends with the last of them, possibly before the
         // restart. What matters is that none succeeded in between.
-        let first_success = service.measure.rto_first.unwrap_or_default();
+        let first_success = measure.rto_first.unwrap_or_default();
         let served_at = outage.map(|outage| outage.to.max(outage.onset + first_success));
-        let is_stopped = service.measure.rto.censored()
-            || damaged_at < restarted_at && Some(restarted_at) <= served_at;
+        let is_stopped =
+            measure.rto.censored() || damaged_at < restarted_at && Some(restarted_at) <= served_at;
         let (until, mut phases) = match outage.filter(|_| is_stopped && !has_moved) {
-            Some(outage) => match self.until_served(record, service, outage.onset) {
+            Some(outage) => match self.until_served(record, measured, outage.onset) {
                 Some(phases) => (outage.onset, phases),
-                None => return Err(self.not_repaired(record, service)),
+                None => return Err(self.not_repaired(record, measured)),
             },
             None => (restarted_at, vec![self.manual_restart()]),
         };

@@ -1,6 +1,7 @@
 //! Computes an RPO for a disaster at the worst moment of the copy cycle.
 
 use hadr_core::engine::time::SimDuration;
+use hadr_measure::rto_level::RtoLevel;
 use hadr_runner::record::{Record, ServiceRecord};
 
 use super::basis::PhaseKind;
@@ -16,10 +17,11 @@ const SIMULATED_TRANSFER: SimDuration = SimDuration::from_secs(60);
 
 /// Records that a consumer group skips are as good as lost. Returns the time that it took to
 /// produce as many as the worst group skipped.
-fn skipped_span(record: &Record, service: &ServiceRecord) -> Option<SimDuration> {
+fn skipped_span(record: &Record, service: &ServiceRecord, level: RtoLevel) -> Option<SimDuration> {
     let groups = record.evidence.consumption.iter().filter(|_| service.name == "kafka-consume");
     let skipped = groups.filter_map(|group| group.skipped).max().filter(|count| 0 < *count)?;
-    let produced = &record.services.iter().find(|it| it.name == "kafka-produce")?.measure;
+    let producer = record.services.iter().find(|service| service.name == "kafka-produce")?;
+    let produced = record.measurement(producer, level).measure;
     let producing = record.ended_at.since_start().saturating_sub(produced.unavailable);
     Some(producing.scaled(skipped, produced.acked.max(1)))
 }
@@ -29,6 +31,7 @@ impl RecoveryModel {
         &self,
         record: &Record,
         service: &ServiceRecord,
+        level: RtoLevel,
         survival: Survival,
     ) -> (Figure, Vec<LabelledPhase>) {
         let copies = self.copies_of(service);
@@ -43,7 +46,7 @@ impl RecoveryModel {
             _ if self.doubt(record, service, survival).is_some() => {
                 return (Figure::UNKNOWN, Vec::new());
             }
-            None if let Some(span) = skipped_span(record, service) => {
+            None if let Some(span) = skipped_span(record, service, level) => {
                 return summed(vec![PhaseKind::SkippedRecords.lasting(span)]);
             }
             None if self.has_unmeasured_writes(record, service) => {

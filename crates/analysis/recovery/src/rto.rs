@@ -3,16 +3,18 @@
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::TracedPhase;
 use hadr_measure::repair::Trial;
+use hadr_runner::measurement::Measurement;
 use hadr_runner::record::{Record, ServiceRecord};
+use hadr_text::{Phrase, phrase};
 
 use super::basis::{Basis, PhaseKind, total, with_fault_waits};
 use super::copies::{ALL_PPM, FILE_READ, Survival};
 use super::figure::summed;
 use super::{
     FailureClass, Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds, disaster_at, elapsed,
-    healed_at, is_at_service_level, is_unrecovered, other_interruptions, resolution, switched_at,
-    worst_outage,
+    healed_at, is_unrecovered, resolution, switched_at, worst_outage,
 };
+use crate::estimate::Breakdown;
 use crate::volumes::times;
 
 /// The part of an assumed repair time that is allowed for the service to start.
@@ -20,16 +22,25 @@ const START_UP: SimDuration = SimDuration::from_secs(5 * 60);
 
 pub(super) type Phases = Vec<LabelledPhase>;
 
+pub(super) fn unknown_recreation(service: &ServiceRecord) -> Phrase {
+    let service = service.mention();
+    phrase!(
+        "{service} has lost data that takes an unknown time to recreate",
+        "{service}丢失了数据，重建所需时间未知",
+        service,
+    )
+}
+
 impl RecoveryModel {
     /// Fails with the reason why the RTO is unknown.
     pub(super) fn rto(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
         survival: Survival,
         rpo: Figure,
-    ) -> Result<(Figure, Phases), String> {
-        let measure = &service.measure;
+    ) -> Breakdown {
+        let Measurement { service, measure, .. } = measured;
         let switched = switched_at(record);
         let outage = worst_outage(measure).filter(|_| !measure.rto.span().is_zero());
         let onset = outage.map_or_else(|| disaster_at(record), |outage| outage.onset);
@@ -44,9 +55,11 @@ impl RecoveryModel {
             return Ok(summed(self.rebuild(record, onset, PhaseKind::Reload.lasting(reload))));
         }
         if let Some(standby) = switched.and(self.copies_of(service).empty_standby.as_ref()) {
-            let name = &service.name;
-            return Err(format!(
-                "{name} fails over to {standby}, but nothing copies its data there"
+            let name = service.mention();
+            return Err(phrase!(
+                "{name} fails over to {standby}, but nothing copies its data there",
+                "{name}切换到了 {standby}，但没有任何机制把它的数据复制到那里",
+                name,
             ));
         }
 
@@ -55,14 +68,14 @@ impl RecoveryModel {
             self.rebuild(record, onset, restore)
         };
 
-        let mut phases = match self.until_served(record, service, onset) {
+        let mut phases = match self.until_served(record, measured, onset) {
             Some(phases) => phases,
             // No failover leads to the mirror, so its data must be copied back. A run that was cut
             // short might still have failed over.
             None if survival == Survival::Mirror && !self.is_cut_short => {
                 return Ok(summed(restore()));
             }
-            None => return Err(self.not_repaired(record, service)),
+            None => return Err(self.not_repaired(record, measured)),
         };
         // The servers are back, but with erased disks.
         if survival == Survival::Mirror && switched.is_none() && self.failure.erases {
@@ -87,29 +100,29 @@ impl RecoveryModel {
     pub(super) fn until_served(
         &self,
         record: &Record,
-        service: &ServiceRecord,
+        measured: &Measurement<'_>,
         onset: SimTime,
     ) -> Option<Phases> {
-        if is_unrecovered(record, service) {
-            let trial = self.trial(record, service).filter(|_| !self.is_cut_short)?;
+        let Measurement { service, measure, .. } = measured;
+        if is_unrecovered(record, &service.name, measure) {
+            let trial = self.trial(record, measured).filter(|_| !self.is_cut_short)?;
             let start_up = trial.recovered_after?.saturating_sub(START_UP);
-            let others = other_interruptions(record, service);
 
             let mut phases = self.repair(record, service, onset, trial.replaces_hardware);
             phases.push(match trial.is_forced {
                 true => PhaseKind::ForcedStart.lasting(start_up),
                 false => PhaseKind::StartUp.lasting(start_up),
             });
-            self.restate_phases(record, service, &mut phases);
-            phases.push(PhaseKind::OtherInterruptions.lasting(others));
+            self.restate_phases(record, measure, &mut phases);
+            phases.push(PhaseKind::OtherInterruptions.lasting(measured.other_interruptions));
             return Some(phases);
         }
 
         // Full recovery also waits for data that no request needed.
         let level = record.evidence.services.get(&service.name);
         let unnoticed = level.and_then(|level| level.unnoticed_outage());
-        let longer = unnoticed.map(|it| it.span().saturating_sub(service.measure.rto.span()));
-        let mut phases = self.simulated_phases(record, service);
+        let longer = unnoticed.map(|outage| outage.span().saturating_sub(measure.rto.span()));
+        let mut phases = self.simulated_phases(record, measured);
         phases.extend(longer.map(|span| PhaseKind::Simulated.lasting(span)));
         Some(phases)
     }
@@ -120,7 +133,7 @@ impl RecoveryModel {
         service: &ServiceRecord,
         survival: Survival,
         rpo: Figure,
-    ) -> Option<String> {
+    ) -> Option<Phrase> {
         if rpo != Figure::PERMANENT {
             return self.missing_restore(service);
         }
@@ -130,9 +143,7 @@ impl RecoveryModel {
             true => self.copies_of(service).is_bulk || !self.failure.lost_with_site.is_empty(),
             false => self.undeletion(service, rpo).is_some(),
         };
-        let name = &service.name;
-        (!has_volume)
-            .then(|| format!("{name} has lost data that takes an unknown time to recreate"))
+        (!has_volume).then(|| unknown_recreation(service))
     }
 
     /// Whether the clients of an HDFS service have found files missing.
@@ -145,10 +156,11 @@ impl RecoveryModel {
     }
 
     /// The phases of the critical path, added up by name.
-    fn simulated_phases(&self, record: &Record, service: &ServiceRecord) -> Phases {
-        let rto = service.measure.rto.span();
+    fn simulated_phases(&self, record: &Record, measured: &Measurement<'_>) -> Phases {
+        let measure = &measured.measure;
+        let rto = measure.rto.span();
         let mut path =
-            Vec::from_iter(service.phases.iter().map(|phase| {
+            Vec::from_iter(measured.phases.iter().map(|phase| {
                 LabelledPhase::traced(&phase.name, record.phase_kind(phase), phase.span)
             }));
         // The outage was too long to trace, or only part of it was recorded.
@@ -156,7 +168,7 @@ impl RecoveryModel {
             path = vec![PhaseKind::Simulated.lasting(rto)];
         }
         // After a site failover, the clients did not wait for the fault to end.
-        if let Some(outage) = worst_outage(&service.measure)
+        if let Some(outage) = worst_outage(measure)
             && switched_at(record).is_none()
         {
             path = with_fault_waits(path, outage.onset, record);
@@ -170,7 +182,7 @@ impl RecoveryModel {
             }
         }
 
-        self.restate_phases(record, service, &mut phases);
+        self.restate_phases(record, measure, &mut phases);
 
         // Operators take over if the automation fails, and then the path has their response.
         let is_automatic = self.has_automatic_failover
@@ -295,31 +307,44 @@ impl RecoveryModel {
         }
     }
 
-    fn trial<'a>(&'a self, record: &'a Record, service: &ServiceRecord) -> Option<&'a Trial> {
-        let repairs = self.repairs(record);
-        match is_at_service_level(record, service) {
-            true => repairs.service_level.get(&service.name),
-            false => repairs.full_recovery.get(&service.name),
-        }
+    fn trial<'a>(&'a self, record: &'a Record, measured: &Measurement<'_>) -> Option<&'a Trial> {
+        self.repairs(record).trials[measured.level].get(&measured.service.name)
     }
 
-    pub(super) fn not_repaired(&self, record: &Record, service: &ServiceRecord) -> String {
-        let trial = self.trial(record, service).filter(|trial| trial.recovered_after.is_none());
+    pub(super) fn not_repaired(&self, record: &Record, measured: &Measurement<'_>) -> Phrase {
+        let trial = self.trial(record, measured).filter(|trial| trial.recovered_after.is_none());
         let state = match trial {
-            None => "had not recovered when the run ended, and no repair was simulated",
-            Some(_) if self.failure.has_endless_partition => {
-                "does not recover while the network fault lasts, and the disaster gives it no end"
-            }
-            Some(trial) if trial.replaces_hardware => {
-                "does not recover, even with the hardware replaced and all daemons restarted"
-            }
-            Some(_) => "does not recover, even with all daemons restarted",
+            None => Phrase::new(
+                "had not recovered when the run ended, and no repair was simulated",
+                "在仿真结束时尚未恢复，也没有仿真任何修复",
+            ),
+            Some(_) if self.failure.has_endless_partition => Phrase::new(
+                "does not recover while the network fault lasts, and the disaster gives it no end",
+                "在网络故障期间无法恢复，而该灾难中的网络故障没有终点",
+            ),
+            Some(trial) if trial.replaces_hardware => Phrase::new(
+                "does not recover, even with the hardware replaced and all daemons restarted",
+                "即使更换硬件并重启所有守护进程也无法恢复",
+            ),
+            Some(_) => Phrase::new(
+                "does not recover, even with all daemons restarted",
+                "即使重启所有守护进程也无法恢复",
+            ),
         };
 
-        let causes = trial.map(|trial| trial.waiting_for.clone()).filter(|all| !all.is_empty());
-        match &*causes.unwrap_or_else(|| record.service_level(service).waiting_for) {
-            [] => format!("{} {state}", service.name),
-            causes => format!("{} {state}; it waits for {}", service.name, causes.join(" and ")),
-        }
+        let after_repair = trial.map(|trial| trial.waiting_for.clone());
+        let causes = after_repair
+            .filter(|causes| !causes.is_empty())
+            .unwrap_or_else(|| record.service_level(measured.service).waiting_for);
+        // A stored run names what a service waits for only in English.
+        let waits = match &causes[..] {
+            [] => Phrase::default(),
+            causes => Phrase::new(
+                format!("; it waits for {}", causes.join(" and ")),
+                "，它仍在等待所依赖的组件",
+            ),
+        };
+        let name = measured.service.mention();
+        phrase!("{name} {state}{waits}", "{name}{state}{waits}", name, state, waits)
     }
 }

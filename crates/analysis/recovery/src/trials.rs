@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::mutation;
 use hadr_faults::{Fault, Group, Kind, Pick, Target};
-use hadr_measure::repair::{Repairs, Trial};
+use hadr_measure::repair::Trial;
+use hadr_measure::rto_level::RtoLevel;
 use hadr_runner::record::{DestroyedData, FaultRecord, ServiceRecord};
 use hadr_runner::{Record, Sequel};
 use hadr_scenario::Scenario;
@@ -27,8 +28,7 @@ const CONFIRMATIONS: usize = 2;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Symptom {
     service: String,
-    /// Otherwise it only lacks its full recovery.
-    is_down: bool,
+    level: RtoLevel,
     /// Whether its own cluster has lost the data, so that new hardware alone cannot help.
     needs_restore: bool,
 }
@@ -50,14 +50,19 @@ pub(super) struct TrialResults {
 }
 
 impl Symptom {
+    /// Otherwise the service only lacks its full recovery.
+    fn is_down(&self) -> bool {
+        self.level == RtoLevel::Service
+    }
+
     /// What `repaired`, a run with `remedy` applied at `at`, shows.
     fn trial(&self, repaired: &Record, remedy: Remedy, at: SimTime) -> Option<Trial> {
         let service = repaired.services.iter().find(|service| service.name == self.service)?;
         let (level, measure) = (repaired.service_level(service), &service.measure);
-        let is_open = level.is_down() || !self.is_down && measure.rto.censored();
-        let end = match self.is_down {
-            true => level.interruptions.last().map(|interruption| interruption.to),
-            false => measure.outages.last().map(|outage| outage.to),
+        let is_open = level.is_down() || !self.is_down() && measure.rto.censored();
+        let end = match self.level {
+            RtoLevel::Service => level.interruptions.last().map(|interruption| interruption.to),
+            RtoLevel::FullRecovery => measure.outages.last().map(|outage| outage.to),
         };
 
         let mut trial = Trial::default();
@@ -162,11 +167,7 @@ impl<'a> Trials<'a> {
     }
 
     fn hosts_hit(&self, fault: &Fault, run: &FaultRecord) -> BTreeSet<usize> {
-        let (topology, names) =
-            (&self.scenario.topology, BTreeSet::from_iter(run.target.split(' ')));
-        let named = topology.processes.iter().filter(|process| {
-            names.contains(&*process.name) || names.contains(&*topology.hosts[process.host].name)
-        });
+        let named = run.processes_hit(&self.scenario.topology);
         let hosts = BTreeSet::from_iter(named.map(|process| process.host));
         if hosts.is_empty() {
             BTreeSet::from_iter(self.scenario.hosts_in(&fault.target.of))
@@ -214,7 +215,8 @@ impl<'a> Trials<'a> {
         }
 
         for replaces_hardware in [false, true] {
-            let services = open.iter().filter(|it| it.is_down).map(|it| it.service.as_str());
+            let down = open.iter().filter(|symptom| symptom.is_down());
+            let services = down.map(|symptom| symptom.service.as_str());
             let forces = ForcedStart::for_services(services, self.scenario);
             let restart = Remedy::new(replaces_hardware, true);
             if forces.is_some() && remedies.contains(&restart) {
@@ -222,9 +224,10 @@ impl<'a> Trials<'a> {
             }
         }
         // Clients are restarted only if no server is known to be missing.
-        let repairs = &record.evidence.repairs.service_level;
-        let waits_for_nothing = |it: &Symptom| {
-            it.is_down && repairs.get(&it.service).is_some_and(|trial| trial.waiting_for.is_empty())
+        let trials = &record.evidence.repairs.trials.service;
+        let waits_for_nothing = |symptom: &Symptom| {
+            let trial = trials.get(&symptom.service);
+            symptom.is_down() && trial.is_some_and(|trial| trial.waiting_for.is_empty())
         };
         open.retain(waits_for_nothing);
         if let Some(last) = remedies.last().filter(|_| !open.is_empty()) {
@@ -255,10 +258,8 @@ impl<'a> Trials<'a> {
             let Some(trial) = trial.filter(|_| applies(symptom)) else { return true };
             self.known.repairs.entry((remedy, symptom.clone())).or_default().push(trial.clone());
 
-            let Repairs { service_level, full_recovery, .. } = &mut record.evidence.repairs;
             let is_open = trial.recovered_after.is_none();
-            let trials = if symptom.is_down { service_level } else { full_recovery };
-            trials.insert(symptom.service.clone(), trial);
+            record.evidence.repairs.trials[symptom.level].insert(symptom.service.clone(), trial);
             is_open
         });
 
@@ -304,7 +305,7 @@ impl<'a> Trials<'a> {
     fn settled(&self, remedy: Remedy, symptom: &Symptom) -> Option<&Trial> {
         let results = self.known.repairs.get(&(remedy, symptom.clone()))?;
         let cures = results.iter().filter(|trial| trial.recovered_after.is_some()).count();
-        let may_assume_cure = !symptom.is_down && remedy.forces.is_none();
+        let may_assume_cure = !symptom.is_down() && remedy.forces.is_none();
         let is_settled = cures == 0 || cures == results.len() && may_assume_cure;
         results.last().filter(|_| is_settled && CONFIRMATIONS <= results.len())
     }
@@ -318,11 +319,12 @@ impl<'a> Trials<'a> {
                 Survival::Mirror if switched_at(record).is_some() => true,
                 Survival::Mirror | Survival::Destroyed { .. } => continue,
             };
-            let symptom =
-                |is_down| Symptom { service: service.name.clone(), is_down, needs_restore };
-            symptoms.extend(record.service_level(service).is_down().then(|| symptom(true)));
-            let is_slow = is_unrecovered(record, service) && !self.model.ignores_slow_requests;
-            symptoms.extend(is_slow.then(|| symptom(false)));
+            let symptom = |level| Symptom { service: service.name.clone(), level, needs_restore };
+            let is_down = record.service_level(service).is_down();
+            symptoms.extend(is_down.then(|| symptom(RtoLevel::Service)));
+            let is_slow = is_unrecovered(record, &service.name, &service.measure)
+                && !self.model.ignores_slow_requests;
+            symptoms.extend(is_slow.then(|| symptom(RtoLevel::FullRecovery)));
         }
         symptoms
     }

@@ -7,9 +7,9 @@ use hadr_core::engine::operator_work::TaskEnd;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use serde::{Deserialize, Serialize};
 
-use crate::model_limit::ModelLimit;
 use crate::repair::Repairs;
 use crate::service_level::ServiceLevel;
+use crate::undecided::Undecided;
 
 /// The part of a record that its verdict and its assessment rest on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,9 +18,10 @@ pub struct Evidence {
     /// Added after the run, from repeats that are stored separately.
     #[serde(skip)]
     pub repairs: Repairs,
-    /// Added after the run, because scenarios that share a run can meet different limits.
+    /// What the models and the measurements may hide. It is added after the run, because scenarios
+    /// that share a run can meet different limits.
     #[serde(skip)]
-    pub model_limits: Vec<ModelLimit>,
+    pub undecided: Vec<Undecided>,
     /// By service.
     pub services: BTreeMap<String, ServiceLevel>,
     /// The resources whose holder answered a read after the warm-up.

@@ -11,15 +11,17 @@ pub mod interval;
 pub mod latency;
 pub mod loss;
 pub mod mean;
-pub mod model_limit;
 pub mod outage;
+pub mod phase;
 pub mod quantile;
 pub mod repair;
+pub mod rto_level;
 pub mod service_level;
 pub mod split_brain;
 mod staleness;
 mod stranded;
 pub mod survival;
+pub mod undecided;
 
 pub use failover::Failover;
 use hadr_core::collections::OrdMap;

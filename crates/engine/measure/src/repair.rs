@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::time::SimDuration;
 
 use crate::loss::Loss;
+use crate::rto_level::ByLevel;
 
 /// The result of trying repairs on a service that did not recover unaided.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,10 +25,8 @@ pub struct Trial {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Repairs {
-    /// By service, for its return to the service level.
-    pub service_level: BTreeMap<String, Trial>,
-    /// By service, for its full recovery.
-    pub full_recovery: BTreeMap<String, Trial>,
+    /// By the level to which a service must return, and then by service.
+    pub trials: ByLevel<BTreeMap<String, Trial>>,
     /// By store and unit: how many had all replicas in a destroyed site, and how many existed.
     pub lost_with_site: BTreeMap<(String, String), (u64, u64)>,
     /// The stores of which some data exists only on a host or rack that never returns.

@@ -47,7 +47,7 @@ pub(super) fn phase_kinds(record: &Record, registry: &Registry) -> BTreeMap<Stri
     let strict = record.services.iter().flat_map(|service| &service.phases);
     let at_level = record.evidence.services.values().flat_map(|level| &level.phases[..]);
     let mut seen = BTreeSet::from_iter(strict.map(|phase| phase.name.as_str()));
-    seen.extend(at_level.map(|(name, ..)| name.as_str()));
+    seen.extend(at_level.map(|phase| phase.name.as_str()));
 
     let ends = registry.phase_ends();
     let failover = SITE_FAILOVER.iter().filter_map(|(end, kind)| Some((*ends.get(end)?, *kind)));

@@ -1,6 +1,7 @@
 //! Reads a service's level, and what a run left untested, from a record's evidence.
 
 use hadr_measure::service_level::ServiceLevel;
+use hadr_text::{Phrase, phrase};
 
 use crate::record::{Record, ServiceRecord};
 
@@ -13,21 +14,31 @@ impl Record {
     }
 
     /// Why the service may have been down for longer than this run shows, if it may.
-    pub fn missing_evidence(&self, service: &ServiceRecord) -> Option<String> {
+    pub fn missing_evidence(&self, service: &ServiceRecord) -> Option<Phrase> {
         let level = self.evidence.services.get(&service.name);
-        let unobserved = level.map(|level| level.unobserved).filter(|time| !time.is_zero());
-        let unobserved = unobserved.map(|time| {
-            format!(
-                "{} had no running client for {} s; put its clients outside the fault, or target \
-                 `servers`",
-                service.name,
-                time.as_millis().div_ceil(1_000)
-            )
-        });
-        let recurring = level.filter(|level| level.recurs).map(|_| {
-            format!("{} keeps being interrupted, so a longer run would add downtime", service.name)
-        });
-        unobserved.or(recurring).or_else(|| self.evidence.pending.first().cloned())
+
+        let unobserved = level.map(|level| level.unobserved).unwrap_or_default();
+        if !unobserved.is_zero() {
+            let name = service.mention();
+            let seconds = unobserved.as_millis().div_ceil(1_000);
+            return Some(phrase!(
+                "{name} had no running client for {seconds} s; put its clients outside the fault, \
+                 or target `servers`",
+                "{name}有 {seconds} 秒没有客户端在运行；请把客户端放在故障范围之外，或把故障目标设为 servers",
+                name,
+            ));
+        }
+        if level.is_some_and(|level| level.recurs) {
+            let name = service.mention();
+            return Some(phrase!(
+                "{name} keeps being interrupted, so a longer run would add downtime",
+                "{name}反复中断，仿真时间越长，中断时间就越多",
+                name,
+            ));
+        }
+        // A stored run names its pending consequences only in English.
+        let pending = self.evidence.pending.first()?;
+        Some(Phrase::new(pending, "仿真在故障的延迟后果出现之前就已结束；请加大 run.horizon"))
     }
 }
 

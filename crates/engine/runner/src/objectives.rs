@@ -14,11 +14,13 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::evidence::MirrorLag;
 use hadr_measure::mean::Mean;
 use hadr_measure::quantile::{Level, is_beyond, quantile};
+use hadr_measure::rto_level::RtoLevel;
 use hadr_measure::service_level::ServiceLevel;
 use hadr_measure::{Loss, Rto};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Bound, Measure, Objective, Statistic};
 
+use super::measurement::Measurement;
 use super::record::{Gap, Record, ServiceRecord, Violation};
 
 /// The property name reported for a missed objective.
@@ -97,10 +99,7 @@ impl Objectives {
     ) -> (Vec<Violation>, Vec<Gap>) {
         let (mut violations, mut gaps) = (Vec::new(), Vec::new());
         for objective in objectives {
-            let restated = (objective.measure == Measure::ServiceRto)
-                .then(|| Vec::from_iter(records.iter().map(Record::at_service_level)));
-            match evaluate(objective, &self.service, restated.as_deref().unwrap_or(records), scope)
-            {
+            match evaluate(objective, &self.service, records, scope) {
                 Evaluation::Met => {}
                 Evaluation::Missed { measured, at } => violations.push(Violation {
                     property: PROPERTY,
@@ -180,18 +179,23 @@ fn evaluate(
             && service.measure.loss.is_some_and(|loss| loss.rpo.is_none())
     };
     let is_cut_short =
-        |service: &ServiceRecord| is_lower_bound(objective, default_service, service);
-    let is_split = |service: &ServiceRecord| {
-        matches!(measure, Measure::Rto | Measure::ServiceRto)
-            && service.name == objective.service.as_deref().unwrap_or(default_service)
-            && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
+        |measured: &Measurement<'_>| is_lower_bound(objective, default_service, measured.service);
+    let is_subject = |measured: &Measurement<'_>| {
+        measured.service.name == objective.service.as_deref().unwrap_or(default_service)
     };
-    let is_too_sparse = |ServiceRecord { name, measure, .. }: &ServiceRecord| {
-        let hides_miss =
-            |gap: SimDuration| measure.outage_threshold < gap && bound.high < Some(gap.as_nanos());
-        objective.measure == Measure::ServiceRto
-            && name == objective.service.as_deref().unwrap_or(default_service)
-            && measure.resolution.is_none_or(hides_miss)
+    let is_split = |measured: &Measurement<'_>| {
+        let merged_rto = measured.measure.merged_rto();
+        matches!(measure, Measure::Rto | Measure::ServiceRto)
+            && is_subject(measured)
+            && merged_rto.is_some_and(|span| !bound.holds(Some(span.as_nanos())))
+    };
+    let is_too_sparse = |measured: &Measurement<'_>| {
+        let hides_miss = |gap: SimDuration| {
+            measured.measure.outage_threshold < gap && bound.high < Some(gap.as_nanos())
+        };
+        measure == Measure::ServiceRto
+            && is_subject(measured)
+            && measured.measure.resolution.is_none_or(hides_miss)
     };
     let lacks_evidence = |record: &Record| {
         let name = objective.service.as_deref().unwrap_or(default_service);
@@ -237,11 +241,16 @@ fn evaluate(
         true if bound.high.is_some() && records.iter().any(ends_within_cycle) => {
             Evaluation::Inconclusive("the run ended within a copy's cycle; increase run.horizon")
         }
-        true if let Some(limit) = limit => Evaluation::Limited(limit.reason.clone()),
+        true if let Some(limit) = limit => Evaluation::Limited(limit.reason.english.clone()),
         true => unmeasured
             .filter(|_| bound.high.is_some())
             .map_or(Evaluation::Met, Evaluation::Inconclusive),
     }
+}
+
+/// The definition of an outage to which a measure refers.
+fn level_of(measure: Measure) -> RtoLevel {
+    if measure == Measure::ServiceRto { RtoLevel::Service } else { RtoLevel::FullRecovery }
 }
 
 const fn counts_outages(measure: Measure) -> bool {
@@ -270,14 +279,15 @@ fn applies_to(objective: &Objective, service: &ServiceRecord) -> bool {
 /// Whether an upper bound could be missed, given that some runs understate their value.
 fn may_exceed(
     objective: &Objective,
-    understates: impl Fn(&ServiceRecord) -> bool,
+    understates: impl Fn(&Measurement<'_>) -> bool,
     runs: &[(Option<u64>, &Record)],
     scope: Scope,
 ) -> bool {
     if objective.bound.high.is_none() {
         return false;
     }
-    let is_exact = |run: &Record| !run.services.iter().any(&understates);
+    let rto_level = level_of(objective.measure);
+    let is_exact = |run: &Record| !run.measurements(rto_level).any(|service| understates(&service));
     let Statistic::Quantile(thousandths) = objective.statistic else {
         return !runs.iter().all(|(_, run)| is_exact(run));
     };
@@ -344,7 +354,9 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
 fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
     let named =
         |service: &&ServiceRecord| service.name == objective.service.as_deref().unwrap_or(first);
-    let service = record.services.iter().find(named).map(|service| &service.measure);
+    let measured = record.services.iter().find(named);
+    let measured = measured.map(|service| record.measurement(service, level_of(objective.measure)));
+    let service = measured.as_ref().map(|measured| &*measured.measure);
     if objective.service.is_some() && service.is_none() {
         return None;
     }

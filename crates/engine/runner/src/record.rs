@@ -1,15 +1,19 @@
 //! The result of a run (`hadr.run/1`) as plain data, with names instead of IDs. `hadr run` prints
 //! it and campaigns aggregate it.
 
+use std::collections::BTreeSet;
+
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::EventName;
 use hadr_faults::Kind;
 pub use hadr_measure::evidence::DestroyedData;
 use hadr_measure::evidence::{Evidence, NamedEvent, TracedPhase};
+pub use hadr_measure::phase::Phase;
 pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
 use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
+use hadr_scenario::model::{ProcessSpec, Topology};
 
 pub use super::event_times::NTH_MAX;
 use crate::service_facts::ServiceFacts;
@@ -135,6 +139,19 @@ pub struct FaultRecord {
 }
 
 impl FaultRecord {
+    /// The processes that it hit, directly or through their host. A fault whose target is a whole
+    /// rack or site names none.
+    pub fn processes_hit<'a>(
+        &'a self,
+        topology: &'a Topology,
+    ) -> impl Iterator<Item = &'a ProcessSpec> {
+        let names = BTreeSet::from_iter(self.target.split([' ', ',']));
+        topology.processes.iter().filter(move |process| {
+            let host = &topology.hosts[process.host];
+            names.contains(process.name.as_str()) || names.contains(host.name.as_str())
+        })
+    }
+
     /// Whether it breaks or overloads something. Operator commands and supervisors may be mere
     /// setup.
     pub(crate) fn is_failure(&self) -> bool {
@@ -171,17 +188,6 @@ impl ServiceRecord {
         let has_ended = worst.is_some_and(|worst| worst.ended_by.is_some()) && !rto.censored();
         has_ended && !rto.span().is_zero() && self.phases.is_empty()
     }
-}
-
-/// A recovery phase on the critical path.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Phase {
-    /// For example `detection`.
-    pub name: String,
-    /// The phase's duration.
-    pub span: SimDuration,
-    /// Time by cause (a timer, lock or link), largest first.
-    pub parts: Vec<(String, SimDuration)>,
 }
 
 /// The split-brain results of an exclusive resource.

@@ -1,13 +1,16 @@
 //! What a system states about the harms that a run can measure on each of its services.
 
 use hadr_core::model::FactTables;
+use hadr_text::{Phrase, StaticPhrase};
 
-use crate::record::Record;
+use crate::record::{Record, ServiceRecord};
 
 /// One row for each built-in service. The default stands for the service of a custom system.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceFacts {
     pub service: &'static str,
+    /// What reports call it.
+    pub label: Option<StaticPhrase>,
     /// Whether it returns stored data, which may be out of date.
     pub reads_data: bool,
     pub audit: WriteAudit,
@@ -61,6 +64,14 @@ impl ServiceFacts {
             WriteAudit::FromLog { peers, .. } | WriteAudit::Never { peers } => Some(peers),
             WriteAudit::ByClients | WriteAudit::ByClientsOfSomeMixes => None,
         }
+    }
+}
+
+impl ServiceRecord {
+    /// The service in a sentence. English has its name in scenarios, and Chinese its label.
+    pub fn mention(&self) -> Phrase {
+        let label = self.facts.label.map_or(self.name.as_str(), |label| label.chinese);
+        Phrase::new(&self.name, format!("“{label}”"))
     }
 }
 

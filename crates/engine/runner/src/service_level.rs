@@ -9,8 +9,8 @@ use hadr_core::history::{EventName, ServiceName};
 use hadr_measure::service_level::{Bypass, Circumstances, ServiceLevel};
 
 use crate::critical_path::PathAnalyser;
+use crate::measurement::outage;
 use crate::record::{Gap, Phase, Record, ServiceMeasure, ServiceRecord};
-use crate::service_view::outage;
 use crate::session::Session;
 
 /// A process gave up on a failed replica and turned to another. The first field is its wait in
@@ -60,9 +60,7 @@ impl Session {
                     level.unobserved += unknown;
                 }
             }
-            let phases = self.interruption_phases(service, &level).into_iter();
-            let phases = phases.map(|phase| (phase.name, phase.span, phase.parts));
-            level.phases = phases.collect();
+            level.phases = self.interruption_phases(service, &level);
 
             let changes = record.faults.iter().flat_map(|fault| [fault.at, fault.until]);
             level.recurs = service.measure.rto.censored()
@@ -73,7 +71,7 @@ impl Session {
             // A finding tests one property, whatever the fuzzer did to the clients.
             if lacks_evidence && self.scenario.finding.is_none() {
                 let reason = record.missing_evidence(&record.services[index]);
-                record.gaps.extend(reason.map(|what| Gap::Unseen { what }));
+                record.gaps.extend(reason.map(|reason| Gap::Unseen { what: reason.english }));
             }
         }
     }

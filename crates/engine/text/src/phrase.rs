@@ -109,6 +109,18 @@ impl StaticPhrase {
     }
 }
 
+impl fmt::Display for StaticPhrase {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.english.fmt(out)
+    }
+}
+
+impl Serialize for StaticPhrase {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.english.serialize(serializer)
+    }
+}
+
 impl From<StaticPhrase> for Phrase {
     fn from(text: StaticPhrase) -> Phrase {
         Phrase::new(text.english, text.chinese)

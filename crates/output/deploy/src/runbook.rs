@@ -5,8 +5,9 @@ use std::fmt::Write;
 use hadr_notes::{Note, NoteKind, Notes};
 use hadr_plan::Disaster;
 use hadr_plan::outcome::{
-    ApplicationPlan, Assumptions, DisasterResult, Limit, Outcome, PhaseKind, Plan, SiteRole,
+    ApplicationPlan, Assumptions, DisasterResult, Limit, Outcome, Plan, SiteRole,
 };
+use hadr_recovery::basis::PhaseKind;
 use hadr_recovery::{FailureClass, Figure};
 use hadr_text::{exact, rounded};
 

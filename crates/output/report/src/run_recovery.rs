@@ -1,5 +1,6 @@
 //! The computed phases of a single run, for the text and JSON output of `hadr run`.
 
+use hadr_campaign::RtoLevel;
 use hadr_recovery::{Estimate, Figure, RecoveryModel, Seconds};
 use hadr_runner::Record;
 use hadr_text::paragraph;
@@ -29,11 +30,11 @@ impl RunRecovery {
     pub fn of(model: &RecoveryModel, record: &Record) -> RunRecovery {
         let (stored_tb, changed_tb_per_day) = model.volumes_tb();
         let (services, resynchronisation_s) =
-            (model.estimates(record), model.resynchronisation(record));
+            (model.estimates(record, RtoLevel::FullRecovery), model.resynchronisation(record));
         let protected_again = model.protected_again(record);
         RunRecovery {
             stored_tb,
-            service_level: model.estimates(&record.at_service_level()),
+            service_level: model.estimates(record, RtoLevel::Service),
             changed_tb_per_day,
             services,
             resynchronisation_s,
@@ -48,7 +49,7 @@ impl RunRecovery {
         let slowest = self.service_level.iter().max_by_key(|estimate| estimate.rto);
         let rto = slowest.and_then(|estimate| match estimate.rto {
             Figure::UNKNOWN if self.explains_unknown => {
-                estimate.unknown_because.as_ref().map(|why| format!("unknown: {why}"))
+                estimate.undecided.as_ref().map(|undecided| format!("unknown: {undecided}"))
             }
             Figure::UNBOUNDED => Some("unbounded: more than ten years".to_owned()),
             rto => sum(rto, &estimate.rto_phases),

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::ServiceMeasure;
 use hadr_measure::mean::Mean;
+use hadr_measure::rto_level::RtoLevel;
 use hadr_runner::Record;
 
 use super::bad_year::p95_annual_downtime;
@@ -58,13 +59,14 @@ impl<'a> RatedCell<'a> {
         cell: &'a Cell,
         records: &'a [Record],
         model: Option<&RecoveryModel>,
+        level: RtoLevel,
     ) -> Option<RatedCell<'a>> {
         let every = cell.every?;
         let runs_with = |time| {
             let model = model.map(|model| model.with_operator_time(time));
             let measures = |record: &Record| match &model {
-                Some(model) => model.estimated_measures(record),
-                None => record.services.iter().map(|service| service.measure.clone()).collect(),
+                Some(model) => model.estimated_measures(record, level),
+                None => record.measurements(level).map(|own| own.measure.into_owned()).collect(),
             };
             Vec::from_iter(counted_runs(records).map(|record| (record, measures(record))))
         };
@@ -205,7 +207,11 @@ pub(super) mod tests {
 
     pub(in crate::assessment) fn rated_cells(comparison: &Comparison) -> Vec<RatedCell<'_>> {
         let cells = comparison.plan.cells.iter().zip(&comparison.records);
-        cells.filter_map(|(cell, records)| RatedCell::new(cell, records, None)).collect()
+        cells
+            .filter_map(|(cell, records)| {
+                RatedCell::new(cell, records, None, RtoLevel::FullRecovery)
+            })
+            .collect()
     }
 
     fn years(comparison: &Comparison, design: &str) -> Vec<Year> {

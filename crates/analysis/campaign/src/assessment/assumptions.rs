@@ -1,6 +1,7 @@
 //! Lists the inputs of an assessment, each marked as measured, published or assumed.
 
 use hadr_core::engine::time::SimDuration;
+use hadr_text::StaticPhrase;
 use serde::Serialize;
 
 use super::evaluate::{Inputs, Study};
@@ -21,7 +22,7 @@ pub struct Assumption {
     pub unit: Option<&'static str>,
     /// `measured`, `published` or `assumed`.
     pub basis: &'static str,
-    pub source: Option<&'static str>,
+    pub source: Option<StaticPhrase>,
 }
 
 impl Assumption {
@@ -39,7 +40,7 @@ impl Assumption {
     }
 
     /// Credits `source` unless the user has replaced its value.
-    fn published_as(self, value: Option<f64>, source: &'static str) -> Assumption {
+    fn published_as(self, value: Option<f64>, source: StaticPhrase) -> Assumption {
         match self.value == value {
             true => Assumption { basis: "published", source: Some(source), ..self },
             false => self,
@@ -52,7 +53,8 @@ fn frequency(cell: &CellAssessment) -> Option<Assumption> {
     let days = published.into_iter().find(|(class, _)| Some(*class) == cell.class);
     let rate = days.map(|(_, days)| annual_rate(SimDuration::from_secs(days * 86_400)));
     let assumption = Assumption::of("frequency", cell.per_year?, "per-year");
-    let assumption = assumption.published_as(rate, "Ford et al., OSDI 2010");
+    let assumption = assumption
+        .published_as(rate, StaticPhrase::new("Ford et al., OSDI 2010", "Ford 等，OSDI 2010"));
     Some(Assumption { subject: Some(cell.disaster.clone()), ..assumption })
 }
 
@@ -61,7 +63,7 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
     let cells = found.cells.iter().zip(&inputs.models);
     let cells = cells.filter(|(cell, _)| cell.architecture == design.name);
     let operators = cells.clone().filter_map(|(cell, _)| {
-        let phases = cell.rto_phases.iter().filter(|phase| phase.kind.is_operator_work());
+        let phases = cell.rto_phases().iter().filter(|phase| phase.kind.is_operator_work());
         phases.map(|phase| phase.s.0).reduce(SimDuration::saturating_add)
     });
     let delays = cells.clone().filter_map(|(_, model)| model.as_ref()?.detection_delay());
@@ -122,17 +124,29 @@ pub(super) fn list(study: &Study<'_>, inputs: &Inputs, found: &Assessment) -> Ve
         Assumption::of("network-price", prices.facilities.wan_per_gbit_s, "money"),
         Assumption::of("object-storage-price", object_storage_per_tb(prices), "money"),
         Assumption::of("energy-price", prices.energy.price_per_mwh, "money"),
-        Assumption::of("energy-overhead", prices.energy.overhead_percent, "percent")
-            .published_as(Some(56.0), "Uptime Institute survey, 2024"),
-        Assumption::of("carbon-intensity", prices.energy.g_co2_per_kwh, "g-per-kwh")
-            .published_as(Some(480.0), "Ember, world average in 2023"),
+        Assumption::of("energy-overhead", prices.energy.overhead_percent, "percent").published_as(
+            Some(56.0),
+            StaticPhrase::new("Uptime Institute survey, 2024", "Uptime Institute 2024 年调查"),
+        ),
+        Assumption::of("carbon-intensity", prices.energy.g_co2_per_kwh, "g-per-kwh").published_as(
+            Some(480.0),
+            StaticPhrase::new("Ember, world average in 2023", "Ember，2023 年全球平均值"),
+        ),
         Assumption {
             basis: "measured",
-            source: Some("a testbed (docs/validation)"),
+            source: Some(StaticPhrase::new(
+                "a testbed (docs/validation)",
+                "测试环境实测（docs/validation）",
+            )),
             ..Assumption::named("failover-timing")
         },
-        Assumption::named("software-defaults")
-            .published_as(None, "upstream releases (hadr list keys)"),
+        Assumption::named("software-defaults").published_as(
+            None,
+            StaticPhrase::new(
+                "upstream releases (hadr list keys)",
+                "上游发行版本（hadr list keys）",
+            ),
+        ),
         Assumption::named("multi-site-behaviour"),
         Assumption::named("tier-thresholds"),
     ]);

@@ -1,36 +1,42 @@
 //! One design under one disaster, as a comparison reports it.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hadr_core::engine::time::SimDuration;
+use hadr_recovery::year::annual_rate;
+use hadr_recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
 use hadr_runner::Record;
 use hadr_scenario::model::Measure;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
-use super::downtime::mean;
-use super::estimated::Estimated;
-use super::figures::CellFigures;
-use super::{Headline, Impact, Samples, Targets};
+use super::figures::{Aftermath, CellFigures, ServiceFigures};
+use super::judged::JudgedFigures;
+use super::{Headline, Targets};
 use crate::case::Case;
 use crate::compare::Cell;
-use hadr_recovery::volumes::{seconds, times};
-use hadr_recovery::year::{annual_rate, float};
-use hadr_recovery::{FailureClass, Figure, LabelledPhase, OperatorTime, RecoveryModel, Seconds};
 
 /// Whether a cell has figures.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum CellStatus {
     Assessed,
-    #[default]
     NotApplicable,
     NotInjected,
 }
 
+/// How many of a cell's figures have been computed.
+#[derive(Clone, Debug)]
+enum Figures {
+    /// Only what a recommendation depends on, which sensitivity analysis computes many times. The
+    /// samples are empty unless the cell is assessed.
+    Judged(Box<JudgedFigures>),
+    All(Arc<CellFigures>),
+}
+
 /// One design under one disaster.
-#[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
+#[derive(Clone, Debug)]
 pub struct CellAssessment {
     pub architecture: String,
     pub disaster: String,
@@ -38,69 +44,111 @@ pub struct CellAssessment {
     /// Occurrences per year.
     pub per_year: Option<f64>,
     pub status: CellStatus,
-    /// The time to full recovery of the worst service, in the run at the 95th percentile.
-    pub rto: Option<Figure>,
-    pub rto_phases: Vec<LabelledPhase>,
-    /// The longest interruption, at the same percentile.
-    pub service_rto: Option<Figure>,
-    /// The sum of a service's interruptions, at the same percentile.
-    pub service_downtime: Option<Figure>,
+    figures: Figures,
     /// `None` if the disaster is not applicable.
     pub headline: Option<Headline>,
-    /// The phases of the tail of the headline RTO.
-    pub headline_phases: Vec<LabelledPhase>,
-    /// Whether that run recovered only after the fault had ended.
-    pub lasts_whole_fault: bool,
-    /// Of the worst service in the worst run.
-    pub rpo: Option<Figure>,
-    pub rpo_phases: Vec<LabelledPhase>,
-    /// How long corruption goes unnoticed. The writes of that time must be redone, and count in
-    /// neither the RTO nor the RPO.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub detection_delay_s: Option<Seconds>,
-    pub resynchronisation_s: Option<Seconds>,
-    /// The longest time from the disaster until the data has all its copies again.
-    pub protected_again: Option<Figure>,
-    /// The mean time in which any service is down.
-    pub downtime_s: Option<Seconds>,
-    pub split_brain_grade: u8,
     pub rpo_target_s: Option<Seconds>,
     /// Whether data is lost, but no more than the RPO target allows.
     pub loss_within_target: bool,
-    pub services: BTreeMap<String, ServiceFigures>,
-    /// The runs with permanent loss, and all runs.
-    #[serde(skip)]
-    pub(crate) permanent_runs: (u64, u64),
-    #[serde(skip)]
-    pub samples: Samples,
-    /// Like `downtime_s`, at the level of the headline.
-    #[serde(skip)]
-    pub(crate) headline_downtime: Seconds,
-    #[serde(skip)]
-    pub(crate) downtime_margin: Seconds,
 }
 
-/// One service in one cell.
-#[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct ServiceFigures {
-    pub rto: Figure,
-    pub rpo: Figure,
-    /// The length below which an outage can go unnoticed.
-    pub resolution_s: Option<Seconds>,
-    pub service_rto: Option<Figure>,
-    pub service_downtime: Option<Figure>,
-    pub headline: Option<Headline>,
-    pub impact: Impact,
-}
+impl CellAssessment {
+    /// The cell without figures. `records` are its runs, if it has any.
+    pub(super) fn blank(cell: &Cell, model: Option<&RecoveryModel>, records: &[Record]) -> Self {
+        let is_injected = model.is_some() && !records.iter().all(Record::faults_were_ineffective);
+        CellAssessment {
+            architecture: cell.architecture.clone(),
+            disaster: cell.disaster.clone(),
+            class: model.map(|model| model.failure.class),
+            per_year: cell.every.map(annual_rate),
+            status: match records {
+                [] => CellStatus::NotApplicable,
+                _ if is_injected => CellStatus::Assessed,
+                _ => CellStatus::NotInjected,
+            },
+            figures: Figures::Judged(Box::default()),
+            headline: None,
+            rpo_target_s: None,
+            loss_within_target: false,
+        }
+    }
 
-/// Three standard errors of the mean, which is wide enough for a small, skewed sample.
-#[expect(clippy::float_arithmetic, reason = "a standard deviation")]
-fn margin(values: &[SimDuration], mean: SimDuration) -> Seconds {
-    let deviations = values.iter().map(|value| seconds(*value) - seconds(mean));
-    let squares: f64 = deviations.map(|deviation| deviation * deviation).sum();
-    let count = float(values.len().max(2) as u64);
-    Seconds(times(SimDuration::from_secs(3), (squares / count / (count - 1.0)).sqrt()))
+    /// The cell with what a recommendation depends on. `model` is that of `case`, or a variant with
+    /// other assumptions.
+    pub(super) fn judge(
+        cell: &Cell,
+        case: &Case,
+        model: &RecoveryModel,
+        targets: &Targets,
+    ) -> Self {
+        let mut assessed = CellAssessment::blank(cell, Some(model), case.runs.records());
+        if assessed.status == CellStatus::Assessed {
+            assessed.figures = Figures::Judged(Box::new(JudgedFigures::of(case, model, targets)));
+        }
+        assessed
+    }
+
+    /// Adds the figures that are only reported.
+    pub(super) fn describe(mut self, cell: &Cell, case: Option<&Case>, targets: &Targets) -> Self {
+        let has_runs = self.status != CellStatus::NotApplicable;
+        self.headline = has_runs.then(|| Headline::of(&self.judged().samples, targets.confidence));
+        let Some(case) = case.filter(|_| self.status == CellStatus::Assessed) else { return self };
+
+        let figures = CellFigures::of(case, targets);
+        let target_of = |service: &str| rpo_target(cell, service, targets.rpo(case.model.class()));
+        let services = figures.services.iter();
+        let lossy = Vec::from_iter(services.filter(|(_, own)| !own.rpo.meets(Seconds::default())));
+        let is_within_target = |(name, own): &(&String, &ServiceFigures)| {
+            target_of(name).is_some_and(|target| own.rpo.meets(target))
+        };
+        self.loss_within_target = !lossy.is_empty() && lossy.iter().all(is_within_target);
+        self.rpo_target_s = figures.rpo_service.as_deref().and_then(target_of);
+        self.figures = Figures::All(Arc::new(figures));
+        self
+    }
+
+    /// The figures to which targets apply.
+    pub fn judged(&self) -> &JudgedFigures {
+        match &self.figures {
+            Figures::Judged(judged) => judged,
+            Figures::All(figures) => &figures.judged,
+        }
+    }
+
+    /// `None` unless the cell is assessed.
+    pub fn figures(&self) -> Option<&CellFigures> {
+        match &self.figures {
+            Figures::Judged(_) => None,
+            Figures::All(figures) => Some(figures),
+        }
+    }
+
+    /// The time to full recovery of the worst service, in the run at the 95th percentile.
+    pub fn rto(&self) -> Option<Figure> {
+        Some(self.figures()?.full_recovery.rto)
+    }
+
+    pub fn rto_phases(&self) -> &[LabelledPhase] {
+        self.figures().map_or(&[], |figures| &figures.full_recovery.rto_phases)
+    }
+
+    /// Of the worst service in the worst run.
+    pub fn rpo(&self) -> Option<Figure> {
+        (self.status == CellStatus::Assessed).then(|| self.judged().samples.rpo.worst())
+    }
+
+    pub fn rpo_phases(&self) -> &[LabelledPhase] {
+        self.figures().map_or(&[], |figures| &figures.rpo_phases)
+    }
+
+    pub fn aftermath(&self) -> Aftermath {
+        self.figures().map(|figures| figures.aftermath).unwrap_or_default()
+    }
+
+    pub fn services(&self) -> &BTreeMap<String, ServiceFigures> {
+        static NONE: BTreeMap<String, ServiceFigures> = BTreeMap::new();
+        self.figures().map_or(&NONE, |figures| &figures.services)
+    }
 }
 
 /// The stricter of `--rpo` and the design's own objectives for `service`.
@@ -113,81 +161,57 @@ fn rpo_target(cell: &Cell, service: &str, given: Option<Seconds>) -> Option<Seco
     bounds.map(Seconds).chain(given).min()
 }
 
-/// The cell without figures. `records` are its runs, if it has any.
-pub(super) fn blank(
-    cell: &Cell,
-    model: Option<&RecoveryModel>,
-    records: &[Record],
-) -> CellAssessment {
-    let is_injected = model.is_some() && !records.iter().all(Record::faults_were_ineffective);
-    CellAssessment {
-        architecture: cell.architecture.clone(),
-        disaster: cell.disaster.clone(),
-        class: model.map(|model| model.failure.class),
-        per_year: cell.every.map(annual_rate),
-        status: match records {
-            [] => CellStatus::NotApplicable,
-            _ if is_injected => CellStatus::Assessed,
-            _ => CellStatus::NotInjected,
-        },
-        ..CellAssessment::default()
-    }
+/// The fields of a cell in `hadr.compare/1`, which docs/reference/output.md describes.
+#[derive(Serialize)]
+struct CellFields<'a> {
+    architecture: &'a str,
+    disaster: &'a str,
+    class: Option<FailureClass>,
+    per_year: Option<f64>,
+    status: CellStatus,
+    rto: Option<Figure>,
+    rto_phases: &'a [LabelledPhase],
+    service_rto: Option<Figure>,
+    service_downtime: Option<Figure>,
+    headline: &'a Option<Headline>,
+    headline_phases: &'a [LabelledPhase],
+    lasts_whole_fault: bool,
+    rpo: Option<Figure>,
+    rpo_phases: &'a [LabelledPhase],
+    #[serde(flatten)]
+    aftermath: Aftermath,
+    downtime_s: Option<Seconds>,
+    split_brain_grade: u8,
+    rpo_target_s: Option<Seconds>,
+    loss_within_target: bool,
+    services: &'a BTreeMap<String, ServiceFigures>,
 }
 
-/// Adds only what a recommendation depends on, because sensitivity analysis repeats it with other
-/// models.
-pub(super) fn assess(
-    blank: CellAssessment,
-    case: &Case,
-    model: &RecoveryModel,
-    targets: &Targets,
-) -> CellAssessment {
-    let estimated = Estimated::for_targets(case, model, (targets.level(), targets.confidence));
-    let samples = estimated.samples();
-    let tail = samples.rto.tail(targets.confidence);
-    let average = estimated.restated((case, model, targets.level()), OperatorTime::Mean);
-    let downtimes = Vec::from_iter(average.downtimes());
-    let downtime = mean(downtimes.iter().copied());
-    CellAssessment {
-        rpo: Some(samples.rpo.worst()),
-        headline_phases: estimated.rto_phases(tail),
-        lasts_whole_fault: estimated.lasts_whole_fault(tail),
-        headline_downtime: Seconds(downtime),
-        downtime_margin: margin(&downtimes, downtime),
-        samples,
-        ..blank
-    }
-}
-
-/// Adds to the result of [`assess`] the figures that are only reported.
-pub(super) fn describe(
-    assessed: CellAssessment,
-    cell: &Cell,
-    case: &Case,
-    targets: &Targets,
-) -> CellAssessment {
-    let figures = CellFigures::of(case, targets);
-    let (model, records) = (&case.model, case.runs.records());
-    let target_of = |service: &str| rpo_target(cell, service, targets.rpo(model.failure.class));
-    let services = figures.services.iter();
-    let mut lossy = services.filter(|(_, own)| !own.rpo.meets(Seconds::default())).peekable();
-    let loss_within_target = lossy.peek().is_some()
-        && lossy.all(|(name, own)| target_of(name).is_some_and(|target| own.rpo.meets(target)));
-    CellAssessment {
-        rto: Some(figures.full_recovery.rto),
-        rto_phases: figures.full_recovery.rto_phases,
-        service_rto: Some(figures.p95_service_rto),
-        service_downtime: Some(figures.p95_service_downtime),
-        rpo_phases: figures.rpo_phases,
-        detection_delay_s: model.detection_delay().map(Seconds),
-        resynchronisation_s: records.iter().filter_map(|run| model.resynchronisation(run)).max(),
-        protected_again: records.iter().filter_map(|run| model.protected_again(run)).max(),
-        downtime_s: Some(Seconds(figures.downtime)),
-        split_brain_grade: figures.split_brain.number(),
-        rpo_target_s: figures.rpo_service.as_deref().and_then(target_of),
-        loss_within_target,
-        services: figures.services,
-        permanent_runs: figures.permanent_runs,
-        ..assessed
+impl Serialize for CellAssessment {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let figures = self.figures();
+        let fields = CellFields {
+            architecture: &self.architecture,
+            disaster: &self.disaster,
+            class: self.class,
+            per_year: self.per_year,
+            status: self.status,
+            rto: self.rto(),
+            rto_phases: self.rto_phases(),
+            service_rto: figures.map(|figures| figures.p95_service_rto),
+            service_downtime: figures.map(|figures| figures.p95_service_downtime),
+            headline: &self.headline,
+            headline_phases: &self.judged().rto_phases,
+            lasts_whole_fault: self.judged().lasts_whole_fault,
+            rpo: self.rpo(),
+            rpo_phases: self.rpo_phases(),
+            aftermath: self.aftermath(),
+            downtime_s: figures.map(|figures| Seconds(figures.downtime)),
+            split_brain_grade: figures.map_or(0, |figures| figures.split_brain.number()),
+            rpo_target_s: self.rpo_target_s,
+            loss_within_target: self.loss_within_target,
+            services: self.services(),
+        };
+        fields.serialize(serializer)
     }
 }

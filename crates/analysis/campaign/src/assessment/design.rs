@@ -7,10 +7,12 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::write_latency::{Percentiles, WriteLatencies};
 use serde::Serialize;
 
+use super::estimated::RunCount;
+use super::figures::CellFigures;
 use super::{
     CellAssessment, CellStatus, Confidence, DesignHeadline, SplitBrainRisk, Totals, Year, tier,
 };
-use crate::rto_level::ByLevel;
+use hadr_measure::rto_level::ByLevel;
 use hadr_recovery::cost::{AnnualCost, CostParts};
 use hadr_recovery::volumes::{Volumes, times, whole};
 use hadr_recovery::year::{YEAR, available_ppm, float};
@@ -119,17 +121,25 @@ fn at_least_once(rate: f64) -> f64 {
     ((1.0 - none) * 1e6).round() / 1e6
 }
 
+fn permanent_losses(cell: &CellAssessment) -> RunCount {
+    cell.figures().map(|figures| figures.permanent_losses).unwrap_or_default()
+}
+
 fn by_class<'a>(
     cells: impl Iterator<Item = &'a CellAssessment>,
     confidence: Confidence,
 ) -> Vec<ClassFigures> {
     let mut classes = BTreeMap::new();
     for cell in cells {
-        let (Some(class), Some(rpo)) = (cell.class, cell.rpo) else { continue };
-        let [rto, service_rto, service_downtime] =
-            [cell.rto, cell.service_rto, cell.service_downtime]
-                .map(|figure| figure.unwrap_or(Figure::UNKNOWN));
-        let (rto_median, rto_tail) = (cell.samples.rto.median(), cell.samples.rto.tail(confidence));
+        let (Some(class), Some(rpo)) = (cell.class, cell.rpo()) else { continue };
+        // These three are unknown during sensitivity analysis, whose answer does not need them.
+        let figure = |of: fn(&CellFigures) -> Figure| cell.figures().map(of).unwrap_or_default();
+        let rto = figure(|figures| figures.full_recovery.rto);
+        let service_rto = figure(|figures| figures.p95_service_rto);
+        let service_downtime = figure(|figures| figures.p95_service_downtime);
+
+        let rtos = &cell.judged().samples.rto;
+        let (rto_median, rto_tail) = (rtos.median(), rtos.tail(confidence));
         let name = || cell.disaster.clone();
         let worst = classes.entry(class).or_insert_with(|| ClassFigures {
             class,
@@ -193,11 +203,12 @@ impl DesignAssessment {
             let parts = rated().map(|(cell, rate)| times(of(cell).0, rate));
             parts.reduce(SimDuration::saturating_add).map(|sum| sum.min(YEAR))
         };
-        let downtime = annual(|cell| cell.downtime_s.unwrap_or_default());
+        let downtime =
+            annual(|cell| Seconds(cell.figures().map(|all| all.downtime).unwrap_or_default()));
 
-        let share = |(runs, of): (u64, u64)| float(runs) / float(of.max(1));
-        let losses: f64 = rated().map(|(cell, rate)| rate * share(cell.permanent_runs)).sum();
-        let permanent = Vec::from_iter(own.iter().filter(|cell| 0 < cell.permanent_runs.0));
+        let share = |RunCount { runs, of }| float(runs) / float(of.max(1));
+        let losses: f64 = rated().map(|(cell, rate)| rate * share(permanent_losses(cell))).sum();
+        let permanent = Vec::from_iter(own.iter().filter(|cell| 0 < permanent_losses(cell).runs));
         let is_loss_rated = downtime.is_some() && (permanent.is_empty() || 0.0 < losses);
         self.objectives.extend(cost.line_carries_percent.map(|percent| UnmetObjective {
             class: None,
@@ -210,19 +221,21 @@ impl DesignAssessment {
         let is_unknown = |rto: fn(&ClassFigures) -> Figure| {
             classes.iter().any(|figures| rto(figures).s.is_none())
         };
-        let headline_downtime = annual(|cell| cell.headline_downtime);
+        let headline_downtime = annual(|cell| cell.judged().downtime);
         let headline = DesignHeadline {
             annual_downtime_s: headline_downtime.map(Seconds),
-            downtime_margin_s: Seconds(annual(|cell| cell.downtime_margin).unwrap_or_default()),
+            downtime_margin_s: Seconds(
+                annual(|cell| cell.judged().downtime_margin).unwrap_or_default(),
+            ),
             availability_ppm: headline_downtime
                 .filter(|_| !is_unknown(|figures| figures.rto_tail))
                 .map(available_ppm),
             tier: tier::of(&classes, |figures| figures.rto_tail),
         };
         let availability_ppm = downtime.filter(|_| !is_unknown(|one| one.rto)).map(available_ppm);
-        let causes = rated().filter(|(cell, _)| !cell.headline_downtime.0.is_zero());
-        let main_cause = causes.max_by_key(|(cell, rate)| times(cell.headline_downtime.0, *rate));
-        let protected_again = own.iter().filter_map(|cell| cell.protected_again).max();
+        let causes = rated().filter(|(cell, _)| !cell.judged().downtime.0.is_zero());
+        let main_cause = causes.max_by_key(|(cell, rate)| times(cell.judged().downtime.0, *rate));
+        let protected_again = own.iter().filter_map(|cell| cell.aftermath().protected_again).max();
         DesignAssessment {
             site_loss: classes.iter().find(|figures| figures.class.is_site_level()).cloned(),
             tier: tier::of(&classes, |figures| figures.rto),
@@ -234,7 +247,7 @@ impl DesignAssessment {
             annual_downtime_s: downtime.map(Seconds),
             availability_ppm,
             downtime_at_least: rated()
-                .any(|(cell, ..)| cell.rto.is_some_and(|rto| rto.s.is_none())),
+                .any(|(cell, ..)| cell.rto().is_some_and(|rto| rto.s.is_none())),
             permanent_loss_probability: is_loss_rated.then(|| at_least_once(losses)),
             permanent_loss_disasters: permanent.iter().map(|cell| cell.disaster.clone()).collect(),
             annual_cost: cost.a_year,

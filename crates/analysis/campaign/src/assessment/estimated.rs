@@ -4,19 +4,20 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use hadr_core::engine::time::SimDuration;
+use hadr_measure::rto_level::RtoLevel;
+use hadr_recovery::basis::with_operator_phases;
+use hadr_recovery::{
+    Estimate, Figure, FigureKind, LabelledPhase, OperatorTime, RecoveryModel, Seconds,
+    measure_with, resolution,
+};
 use hadr_runner::Record;
+use hadr_runner::measurement::Measurement;
 
 use super::downtime::any_service_down;
 use super::impact::further_interruptions;
 use super::{Confidence, Samples};
 use crate::case::Case;
 use crate::compare::counted_runs;
-use crate::rto_level::RtoLevel;
-use hadr_recovery::basis::with_operator_phases;
-use hadr_recovery::{
-    Estimate, Figure, FigureKind, LabelledPhase, OperatorTime, RecoveryModel, Seconds,
-    measure_with, resolution,
-};
 
 /// A job takes so long that it could hide an outage of 40 s. Submissions need the same
 /// ResourceManager and are probed far more often, so they give the bound unless a worker failed.
@@ -24,10 +25,11 @@ const COARSE_SERVICE: &str = "yarn-job";
 const FINE_SERVICE: &str = "yarn-submit";
 const WORKER_ROLE: &str = "nodemanager";
 
+/// One run. Its three lists are by service.
 #[derive(Clone)]
 struct Run<'a> {
     record: &'a Record,
-    /// By service.
+    measurements: Vec<Measurement<'a>>,
     estimates: Vec<Estimate>,
     /// The figure of each service, as it counts towards the worst of the run.
     rtos: Vec<Figure>,
@@ -36,12 +38,40 @@ struct Run<'a> {
     is_outpaced: bool,
 }
 
+/// The same runs with other times for the operators than those of a percentile.
+#[derive(Clone)]
+struct OtherSpeeds<'a> {
+    median: Estimated<'a>,
+    as_simulated: Estimated<'a>,
+}
+
 /// Holds only the runs that count, and none if no fault was injected.
 #[derive(Clone)]
 pub(super) struct Estimated<'a> {
+    case: &'a Case,
+    /// That of `case`, or a variant with other assumptions.
+    model: &'a RecoveryModel,
+    pub(super) level: RtoLevel,
     runs: Vec<Run<'a>>,
-    /// The same with the operators' median time, and as simulated. `None` if they would not differ.
-    at_other_speeds: Option<Box<[Estimated<'a>; 2]>>,
+    /// `None` if they would not differ.
+    at_other_speeds: Option<Box<OtherSpeeds<'a>>>,
+}
+
+/// The share of the runs in which something happened.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct RunCount {
+    pub(super) runs: u64,
+    pub(super) of: u64,
+}
+
+/// The RTO of each service of a run, with the tighter bound for [`COARSE_SERVICE`].
+fn with_finer_bound(record: &Record, estimates: &[Estimate]) -> Vec<Figure> {
+    let fine = record.services.iter().find(|service| service.name == FINE_SERVICE);
+    let bound = fine.map(|service| Seconds(resolution(&service.measure)));
+    Vec::from_iter(estimates.iter().map(|Estimate { service, rto, .. }| {
+        let is_coarse_bound = service == COARSE_SERVICE && rto.kind == FigureKind::Below;
+        Figure { s: bound.filter(|_| is_coarse_bound).or(rto.s), ..*rto }
+    }))
 }
 
 impl<'a> Estimated<'a> {
@@ -49,65 +79,73 @@ impl<'a> Estimated<'a> {
     /// worst figure of the samples do not depend on that percentile.
     pub(super) fn for_targets(
         case: &'a Case,
-        model: &RecoveryModel,
-        (level, confidence): (RtoLevel, Confidence),
+        model: &'a RecoveryModel,
+        level: RtoLevel,
+        confidence: Confidence,
     ) -> Self {
-        let at = |time| Estimated::new(case, &model.with_operator_time(time), level);
-        let others = || Box::new([OperatorTime::MEDIAN, OperatorTime::AsSimulated].map(at));
-        Estimated {
-            at_other_speeds: case.has_manual_failover().then(others),
-            ..at(confidence.operator_time())
-        }
+        let at_speed = |time| Estimated::new(case, model, level, time);
+        let at_other_speeds = case.has_manual_failover().then(|| {
+            Box::new(OtherSpeeds {
+                median: at_speed(OperatorTime::MEDIAN),
+                as_simulated: at_speed(OperatorTime::AsSimulated),
+            })
+        });
+        Estimated { at_other_speeds, ..at_speed(confidence.operator_time()) }
     }
 
-    /// The runs with another time for the operators. `model` and `level` are those of `self`.
-    pub(super) fn restated(
-        &self,
-        (case, model, level): (&'a Case, &RecoveryModel, RtoLevel),
-        time: OperatorTime,
-    ) -> Cow<'_, Self> {
-        match case.has_manual_failover() {
-            true => Cow::Owned(Estimated::new(case, &model.with_operator_time(time), level)),
+    /// The same runs with another time for the operators.
+    pub(super) fn with_operator_time(&self, time: OperatorTime) -> Cow<'_, Self> {
+        match self.case.has_manual_failover() {
+            true => Cow::Owned(Estimated::new(self.case, self.model, self.level, time)),
             false => Cow::Borrowed(self),
         }
     }
 
-    /// `model` is that of `case`, or a variant with other assumptions.
-    pub(super) fn new(case: &'a Case, model: &RecoveryModel, level: RtoLevel) -> Self {
-        let records = case.runs.at_level(level);
+    pub(super) fn new(
+        case: &'a Case,
+        model: &'a RecoveryModel,
+        level: RtoLevel,
+        operator_time: OperatorTime,
+    ) -> Self {
+        let records = case.runs.records();
         let is_injected = !records.iter().all(Record::faults_were_ineffective);
-        let has_jobs =
-            records.iter().flat_map(|run| &run.services).any(|it| it.name == COARSE_SERVICE);
+        let mut services = records.iter().flat_map(|record| &record.services);
+        let has_jobs = services.any(|service| service.name == COARSE_SERVICE);
         let are_workers_spared =
             has_jobs && case.scenario.is_some() && !case.roles_hit().contains(WORKER_ROLE);
 
-        let is_quantile = matches!(model.operator_time, OperatorTime::Quantile(_));
-        let finish_in_time = is_quantile && counted_runs(records).any(|run| model.restates(run));
+        let timed = model.with_operator_time(operator_time);
+        let is_quantile = matches!(operator_time, OperatorTime::Quantile(_));
+        let finish_in_time = is_quantile && counted_runs(records).any(|run| timed.restates(run));
 
         let runs = counted_runs(records).filter(|_| is_injected).map(|record| {
-            let estimates = model.estimates(record);
-            let fine = record.services.iter().find(|service| service.name == FINE_SERVICE);
-            let bound = fine.filter(|_| are_workers_spared).map(|it| resolution(&it.measure));
-            let rtos = estimates.iter().map(|Estimate { service, rto, .. }| match bound {
-                Some(bound) if service == COARSE_SERVICE && rto.kind == FigureKind::Below => {
-                    Figure { s: Some(Seconds(bound)), ..*rto }
-                }
-                Some(_) | None => *rto,
-            });
+            let measurements = Vec::from_iter(record.measurements(level));
+            let estimates = measurements.iter().map(|measured| timed.estimate(record, measured));
+            let estimates = Vec::from_iter(estimates);
+            let rtos = match are_workers_spared {
+                true => with_finer_bound(record, &estimates),
+                false => estimates.iter().map(|estimate| estimate.rto).collect(),
+            };
             let is_outpaced =
-                finish_in_time && !model.restates(record) && model.has_slower_operators(record);
-            Run { record, rtos: rtos.collect(), estimates, is_outpaced }
+                finish_in_time && !timed.restates(record) && timed.has_slower_operators(record);
+            Run { record, measurements, estimates, rtos, is_outpaced }
         });
-        Estimated { runs: runs.collect(), at_other_speeds: None }
+        Estimated { case, model, level, runs: runs.collect(), at_other_speeds: None }
     }
 
-    /// Reduces RTOs at the service level to the longest interruption.
+    /// Reduces each RTO from the sum of the interruptions to the longest one.
     pub(super) fn longest_only(mut self) -> Self {
-        self.at_other_speeds =
-            self.at_other_speeds.map(|all| Box::new(all.map(Self::longest_only)));
+        assert_eq!(self.level, RtoLevel::Service, "only the service level adds up interruptions");
+        self.at_other_speeds = self.at_other_speeds.map(|others| {
+            Box::new(OtherSpeeds {
+                median: others.median.longest_only(),
+                as_simulated: others.as_simulated.longest_only(),
+            })
+        });
+
         for Run { record, estimates, rtos, .. } in &mut self.runs {
             for (Estimate { service, rto, .. }, counted) in estimates.iter_mut().zip(rtos) {
-                let level = record.evidence.services.get(service).filter(|it| !it.is_down());
+                let level = record.evidence.services.get(service).filter(|level| !level.is_down());
                 let further = level.map(further_interruptions).unwrap_or_default();
                 for figure in [rto, counted] {
                     figure.s = figure.s.map(|sum| Seconds(sum.0.saturating_sub(further.0)));
@@ -120,38 +158,40 @@ impl<'a> Estimated<'a> {
     /// Of the worst service in each run.
     pub(super) fn samples(&self) -> Samples {
         let mut samples = self.no_samples(Self::samples);
-        for Run { record, estimates, rtos, .. } in self.sampled_runs() {
+        for Run { record, measurements, estimates, rtos, .. } in self.sampled_runs() {
+            let counted = estimates.iter().zip(rtos);
             let counted =
-                estimates.iter().zip(rtos).map(|(own, &rto)| Estimate { rto, ..own.clone() });
-            samples.add(record, record.services.iter().zip(&Vec::from_iter(counted)));
+                Vec::from_iter(counted.map(|(own, &rto)| Estimate { rto, ..own.clone() }));
+            samples.add(record, measurements.iter().zip(&counted));
         }
         samples
     }
 
-    pub(super) fn samples_of(&self, name: &str) -> Samples {
-        let mut samples = self.no_samples(|other| other.samples_of(name));
-        for Run { record, estimates, .. } in self.sampled_runs() {
-            let services = record.services.iter().zip(estimates);
-            samples.add(record, services.filter(|(service, _)| service.name == name));
+    pub(super) fn samples_of(&self, service: &str) -> Samples {
+        let mut samples = self.no_samples(|other| other.samples_of(service));
+        for Run { record, measurements, estimates, .. } in self.sampled_runs() {
+            let services = measurements.iter().zip(estimates);
+            samples.add(record, services.filter(|(_, estimate)| estimate.service == service));
         }
         samples
     }
 
     /// A run with an unknown figure or a permanent loss always counts, since it decides a verdict.
     fn sampled_runs(&self) -> impl Iterator<Item = &Run<'a>> {
-        let is_known = |it: &Estimate| {
-            it.rto.s.is_some() && (it.rpo.s.is_some() || it.rpo == Figure::NO_WRITES)
-        };
-        self.runs.iter().filter(move |run| !(run.is_outpaced && run.estimates.iter().all(is_known)))
+        let has_values = |estimate: &Estimate| estimate.rto.s.is_some() && estimate.rpo.s.is_some();
+        self.runs
+            .iter()
+            .filter(move |run| !(run.is_outpaced && run.estimates.iter().all(has_values)))
     }
 
     /// Samples without runs, which have their median and worst figure from the other speeds.
-    fn no_samples(&self, sample: impl Fn(&Self) -> Samples) -> Samples {
+    fn no_samples(&self, samples_at: impl Fn(&Self) -> Samples) -> Samples {
         let mut samples = Samples::default();
         if let Some(others) = &self.at_other_speeds {
-            let [typical, simulated] = others.each_ref().map(sample);
-            samples.rto.median_and_worst = Some((typical.rto.median(), simulated.rto.worst()));
-            samples.rpo.median_and_worst = Some((typical.rpo.median(), simulated.rpo.worst()));
+            let (typical, simulated) =
+                (samples_at(&others.median), samples_at(&others.as_simulated));
+            samples.rto.set_extremes(&typical.rto, &simulated.rto);
+            samples.rpo.set_extremes(&typical.rpo, &simulated.rpo);
         }
         samples
     }
@@ -159,7 +199,7 @@ impl<'a> Estimated<'a> {
     /// The last estimate that has `rpo`, which may be the worst figure of the runs as simulated.
     pub(super) fn with_rpo(&self, rpo: Figure) -> Option<&Estimate> {
         let own = self.estimates().filter(|estimate| estimate.rpo == rpo).last();
-        own.or_else(|| self.at_other_speeds.as_ref()?[1].with_rpo(rpo))
+        own.or_else(|| self.at_other_speeds.as_ref()?.as_simulated.with_rpo(rpo))
     }
 
     pub(super) fn records(&self) -> impl Iterator<Item = &'a Record> {
@@ -179,6 +219,11 @@ impl<'a> Estimated<'a> {
         self.estimates().map(|estimate| estimate.service.as_str()).collect()
     }
 
+    /// Whether in some run a repair was simulated, and left a service down.
+    pub(super) fn has_failed_repair(&self) -> bool {
+        self.records().any(|record| self.model.has_failed_repair(record))
+    }
+
     /// The last run and service that have `rto`.
     fn with_rto(&self, rto: Figure) -> Option<(&Run<'a>, &Estimate)> {
         self.runs.iter().rev().find_map(|run| {
@@ -193,35 +238,38 @@ impl<'a> Estimated<'a> {
     }
 
     pub(super) fn rto_phases(&self, rto: Figure) -> Vec<LabelledPhase> {
-        let found = self.with_rto(rto);
-        found.map(|(run, own)| with_operator_phases(own, &run.estimates)).unwrap_or_default()
+        let slowest = self.with_rto(rto);
+        slowest.map(|(run, own)| with_operator_phases(own, &run.estimates)).unwrap_or_default()
     }
 
     /// Whether the service with `rto` recovered only once the last fault had ended, and then soon.
     pub(super) fn lasts_whole_fault(&self, rto: Figure) -> bool {
         let Some((run, estimate)) = self.with_rto(rto) else { return false };
+        // Without phases, the figure is only a bound.
+        let Some(Seconds(outage)) = rto.s.filter(|_| !estimate.rto_phases.is_empty()) else {
+            return false;
+        };
+
         let faults = run.record.failures();
         let lengths = faults.filter_map(|fault| Some(fault.until?.max(fault.at?).since(fault.at?)));
-        let rto = rto.s.filter(|_| !estimate.rto_phases.is_empty());
-        let is_just_after =
-            |(fault, rto): (SimDuration, Seconds)| (fault..fault.scaled(5, 4)).contains(&rto.0);
-        lengths.max().zip(rto).is_some_and(is_just_after)
+        lengths.max().is_some_and(|longest| (longest..longest.scaled(5, 4)).contains(&outage))
     }
 
     /// By run, the time in which any service is down.
     pub(super) fn downtimes(&self) -> impl Iterator<Item = SimDuration> {
-        self.runs().map(|(record, estimates)| {
-            let services = record.services.iter().zip(estimates);
+        self.runs.iter().map(|Run { record, measurements, estimates, .. }| {
+            let services = measurements.iter().zip(estimates);
             let measures =
-                services.map(|(service, estimate)| measure_with(record, service, estimate.rto));
+                services.map(|(measured, estimate)| measure_with(record, measured, estimate.rto));
             any_service_down(&Vec::from_iter(measures))
         })
     }
 
-    /// The runs in which some data is lost permanently, and all runs.
-    pub(super) fn permanent_runs(&self) -> (u64, u64) {
+    /// The runs in which some data is lost permanently.
+    pub(super) fn permanent_losses(&self) -> RunCount {
         let is_permanent =
-            |run: &&Run<'_>| run.estimates.iter().any(|it| it.rpo == Figure::PERMANENT);
-        (self.runs.iter().filter(is_permanent).count() as u64, self.runs.len() as u64)
+            |run: &&Run<'_>| run.estimates.iter().any(|estimate| estimate.rpo == Figure::PERMANENT);
+        let runs = self.runs.iter().filter(is_permanent).count() as u64;
+        RunCount { runs, of: self.runs.len() as u64 }
     }
 }

@@ -15,8 +15,8 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Disaster, Scenario};
 
 use super::{
-    Assessment, CellAssessment, CellStatus, DesignAssessment, Headline, Targets, UnmetObjective,
-    assumptions, cell, recommend, sampling, sensitivity, split_brain, tier, trade_off, untested,
+    Assessment, CellAssessment, DesignAssessment, Targets, UnmetObjective, assumptions, recommend,
+    sampling, sensitivity, split_brain, tier, trade_off, untested,
 };
 use crate::case::Case;
 use crate::compare::{Cell, Comparison};
@@ -74,9 +74,8 @@ fn check(objectives: &Objectives, case: &Case, simulated: &[Record]) -> Unmet {
     if simulated.is_empty() {
         return Unmet::default();
     }
-    let mut reported = simulated.to_vec();
-    reported.iter_mut().for_each(|record| case.model.extend(record, &Objectives::default()));
-    match objectives.of_design(&reported) {
+    let reported = simulated.iter().map(|run| case.model.reported(run, &Objectives::default()));
+    match objectives.of_design(&Vec::from_iter(reported)) {
         unmet if unmet == Unmet::default() => (case.missed_by_estimates(objectives), Vec::new()),
         unmet => unmet,
     }
@@ -132,7 +131,8 @@ pub fn assess_study<E>(
     };
 
     let described = cells.iter().cloned().zip(&plan.cells).zip(&cases);
-    let described = described.map(|((assessed, cell), case)| study.describe(assessed, cell, case));
+    let described = described
+        .map(|((assessed, cell), case)| assessed.describe(cell, case.as_ref(), &study.targets));
     let mut assessment = study.assess(&inputs, described.collect(), &observed, max_runs);
     let vary = |inputs: &Inputs| {
         let changed = inputs.are_models_changed.then(|| study.cells(inputs, &cases));
@@ -202,30 +202,12 @@ impl Study<'_> {
 
     fn cells(&self, inputs: &Inputs, cases: &[Option<Case>]) -> Vec<CellAssessment> {
         let cells = self.comparison.plan.cells.iter().enumerate().map(|(at, cell)| {
-            let Some((case, model)) = cases[at].as_ref().zip(inputs.models[at].as_ref()) else {
-                return cell::blank(cell, None, &self.comparison.records[at]);
-            };
-            let blank = cell::blank(cell, Some(model), case.runs.records());
-            match blank.status == CellStatus::Assessed {
-                true => cell::assess(blank, case, model, &self.targets),
-                false => blank,
+            match cases[at].as_ref().zip(inputs.models[at].as_ref()) {
+                Some((case, model)) => CellAssessment::judge(cell, case, model, &self.targets),
+                None => CellAssessment::blank(cell, None, &self.comparison.records[at]),
             }
         });
         cells.collect()
-    }
-
-    fn describe(
-        &self,
-        mut own: CellAssessment,
-        cell: &Cell,
-        case: &Option<Case>,
-    ) -> CellAssessment {
-        let has_runs = own.status != CellStatus::NotApplicable;
-        own.headline = has_runs.then(|| Headline::of(&own.samples, self.targets.confidence));
-        match case.as_ref().filter(|_| own.status == CellStatus::Assessed) {
-            Some(case) => cell::describe(own, cell, case, &self.targets),
-            None => own,
-        }
     }
 
     /// The parts of a design's assessment that sensitivity analysis leaves unchanged.
@@ -291,7 +273,7 @@ impl Study<'_> {
             let mut own = cells
                 .iter()
                 .zip(&inputs.models)
-                .filter(|(cell, _)| cell.architecture == design.name && cell.rpo.is_some());
+                .filter(|(cell, _)| cell.architecture == design.name && cell.rpo().is_some());
             let tests_recovery = |it: &RecoveryModel| it.loses_site() && it.loses_serving_site;
             let has_remote_backup = volumes.backups.iter().any(|backup| backup.link.is_some());
             if data_sites(design, self.prices).len() < 2 && !has_remote_backup {

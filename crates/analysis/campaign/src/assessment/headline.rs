@@ -1,5 +1,6 @@
 //! Summarises samples for reports, at the level that the targets select.
 
+use hadr_measure::undecided::Undecided;
 use serde::Serialize;
 
 use super::{Confidence, Sample, Samples, Threshold};
@@ -13,10 +14,10 @@ pub struct Distribution {
     pub median: Figure,
     /// At the percentile to which targets apply.
     pub tail: Figure,
-    pub unknown_because: Option<String>,
+    pub unknown_because: Option<Undecided>,
     /// Why the verdict can be unknown for a target that the figures meet.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub model_limit: Option<String>,
+    pub model_limit: Option<Undecided>,
     pub thresholds: Vec<Threshold>,
 }
 
@@ -47,8 +48,8 @@ impl Headline {
             runs: sample.runs(),
             median: sample.median(),
             tail: sample.tail(confidence),
-            unknown_because: sample.unknown_because().map(str::to_owned),
-            model_limit: sample.limit().map(|limit| limit.reason.clone()),
+            unknown_because: sample.unmeasured().cloned(),
+            model_limit: sample.limit().cloned(),
             thresholds: sample.thresholds(confidence),
         };
         Headline { rto: distribution(&samples.rto), rpo: distribution(&samples.rpo) }

@@ -1,5 +1,6 @@
 //! Applies the targets and objectives to one design.
 
+use hadr_measure::undecided::Undecided;
 use serde::Serialize;
 
 use super::{Assessment, CellAssessment, DesignAssessment, Sample, TargetVerdict, Targets};
@@ -48,7 +49,7 @@ pub struct Miss {
     /// The runs that exceed the target, out of `runs`.
     pub runs_over: usize,
     pub runs: usize,
-    pub unknown_because: Option<String>,
+    pub unknown_because: Option<Undecided>,
     pub permanent_loss: bool,
     /// Whether the RTO is set by the length of the fault.
     pub lasts_whole_fault: bool,
@@ -126,17 +127,15 @@ fn in_cell(cell: &CellAssessment, class: FailureClass, targets: &Targets) -> [Op
     let check = |measure, sample: &Sample, target: Option<Seconds>| {
         let verdict = match target {
             Some(target) => sample.verdict(target, targets.confidence),
-            None if measure == "rto" && sample.unknown_because().is_some() => {
-                TargetVerdict::Unknown
-            }
+            None if measure == "rto" && sample.unmeasured().is_some() => TargetVerdict::Unknown,
             None => TargetVerdict::Met,
         };
         let value = (verdict != TargetVerdict::Met).then(|| sample.tail(targets.confidence))?;
         let exact = value.s.filter(|_| value.kind == FigureKind::Value);
         let excess = exact.zip(target).filter(|(value, target)| target < value);
         let reason = match target {
-            Some(target) => sample.undecided_because(target, targets.confidence),
-            None => sample.unknown_because(),
+            Some(target) => sample.undecided_for(target, targets.confidence),
+            None => sample.unmeasured(),
         };
         Some(Miss {
             disaster: Some(cell.disaster.clone()),
@@ -144,15 +143,15 @@ fn in_cell(cell: &CellAssessment, class: FailureClass, targets: &Targets) -> [Op
             by_s: excess.map(|(value, target)| Seconds(value.0 - target.0)),
             runs_over: target.map_or(0, |target| sample.runs_over(target)),
             runs: sample.runs(),
-            unknown_because: reason.map(str::to_owned),
-            permanent_loss: cell.rpo == Some(Figure::PERMANENT),
-            lasts_whole_fault: measure == "rto" && cell.lasts_whole_fault,
+            unknown_because: reason.cloned(),
+            permanent_loss: cell.rpo() == Some(Figure::PERMANENT),
+            lasts_whole_fault: measure == "rto" && cell.judged().lasts_whole_fault,
             ..Miss::new(class, measure, verdict)
         })
     };
     [
-        check("rto", &cell.samples.rto, targets.rto(class)),
-        check("rpo", &cell.samples.rpo, targets.rpo(class)),
+        check("rto", &cell.judged().samples.rto, targets.rto(class)),
+        check("rpo", &cell.judged().samples.rpo, targets.rpo(class)),
     ]
 }
 

@@ -16,6 +16,7 @@ pub(crate) mod evaluate;
 pub(crate) mod figures;
 mod headline;
 mod impact;
+mod judged;
 mod misses;
 mod recommend;
 pub(crate) mod sampling;
@@ -30,16 +31,19 @@ mod trade_off;
 pub(crate) mod untested;
 mod verdict;
 
+use hadr_text::Phrase;
 use serde::Serialize;
 
 pub use self::annual::Year;
 pub use self::assumptions::Assumption;
-pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
+pub use self::cell::{CellAssessment, CellStatus};
 pub use self::confidence::Confidence;
 pub use self::design::{ClassFigures, DesignAssessment, UnmetObjective, WriteLatency};
 pub use self::evaluate::Study;
+pub use self::figures::ServiceFigures;
 pub use self::headline::{DesignHeadline, Distribution, Headline};
 pub use self::impact::Impact;
+pub use self::judged::JudgedFigures;
 pub use self::misses::{DesignVerdict, Miss};
 pub use self::recommend::{Answer, ClassAnswer, RestoreLimit, Selection};
 pub use self::sensitivity::Sensitivity;
@@ -88,6 +92,21 @@ impl Assessment {
     pub fn cells_of(&self, design: &str) -> impl Iterator<Item = &CellAssessment> + Clone {
         let own = self.cells.iter().filter(move |cell| cell.architecture == design);
         own.filter(|cell| cell.status != CellStatus::NotApplicable)
+    }
+
+    /// The reasons and sources in both languages. The serialised fields have only the English ones.
+    pub fn phrases(&self) -> impl Iterator<Item = Phrase> {
+        let headlines = self.cells.iter().flat_map(|cell| {
+            let of_services = cell.services().values().flat_map(|service| &service.headline);
+            cell.headline.iter().chain(of_services)
+        });
+        let distributions = headlines.flat_map(|headline| [&headline.rto, &headline.rpo]);
+        let undecided =
+            distributions.flat_map(|figure| [&figure.unknown_because, &figure.model_limit]);
+        let reasons = undecided.flatten().map(|undecided| undecided.reason.clone());
+
+        let sources = self.assumptions.iter().filter_map(|assumption| assumption.source);
+        reasons.chain(sources.map(Phrase::from))
     }
 
     /// Whether some design meets the targets: `None` if the runs cannot tell, and `Some(true)` if

@@ -172,8 +172,9 @@ pub(super) fn restore_limits(assessment: &Assessment) -> Vec<RestoreLimit> {
             .min_by_key(|(_, figures)| figures.rto_tail)?;
 
         let cells = assessment.cells_of(&design.architecture);
-        let mut phases =
-            cells.filter(|cell| cell.class == Some(class)).flat_map(|cell| &cell.headline_phases);
+        let mut phases = cells
+            .filter(|cell| cell.class == Some(class))
+            .flat_map(|cell| &cell.judged().rto_phases);
         phases
             .any(|phase| matches!(phase.kind, PhaseKind::Restore | PhaseKind::CopyBack))
             .then_some(RestoreLimit { class, rto: fastest.rto_tail })

@@ -55,7 +55,7 @@ fn deciding_cells(
     let classes = answer.classes(scope);
     let verdict_of = |cell: &CellAssessment| {
         let class = cell.class.filter(|class| classes.contains(class))?;
-        (cell.status == CellStatus::Assessed).then(|| cell.samples.verdict(class, targets))
+        (cell.status == CellStatus::Assessed).then(|| cell.judged().samples.verdict(class, targets))
     };
 
     let ranked = answer.ranked(scope).into_iter();

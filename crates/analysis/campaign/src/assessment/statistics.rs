@@ -1,7 +1,7 @@
 //! Adds the statistics of the runs and the annual figures to an assessment.
 
+use hadr_measure::rto_level::{ByLevel, RtoLevel};
 use hadr_runner::Record;
-use hadr_runner::objectives::Objectives;
 use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::Scenario;
 
@@ -10,7 +10,6 @@ use super::annual::{RatedCell, Year};
 use super::totals::add_totals;
 use crate::case::Case;
 use crate::compare::Comparison;
-use crate::rto_level::{ByLevel, RtoLevel};
 use crate::summary::Summary;
 
 /// The properties that fail whenever service resumes from an older copy.
@@ -33,7 +32,7 @@ impl Assessment {
         for (index, records) in reported.records.iter_mut().enumerate() {
             let Some(case) = &cases[index] else { continue };
             for record in records {
-                case.model.extend(record, &simulated.plan.cells[index].asked);
+                *record = case.model.reported(record, &simulated.plan.cells[index].asked);
                 if self.cells[index].loss_within_target {
                     record.violations.retain(|found| !LOSS_PROPERTIES.contains(&found.property));
                 }
@@ -42,15 +41,13 @@ impl Assessment {
 
         // A service that is up but slow has recovered only at the service level, so the computed
         // phases are found for each level separately.
-        self.statistics = Summary::of(&reported, |index| {
-            let restated = simulated.records[index].iter().map(|record| {
-                let mut record = record.at_service_level();
-                if let Some(case) = &cases[index] {
-                    case.model.extend(&mut record, &Objectives::default());
-                }
-                record
-            });
-            restated.collect()
+        self.statistics = Summary::of(&reported, |position| {
+            let run = &simulated.records[position.cell][position.run];
+            let service = &run.services[position.service];
+            match &cases[position.cell] {
+                Some(case) => case.model.reported_downtime(run, service),
+                None => run.measurement(service, RtoLevel::Service).measure.into_owned(),
+            }
         });
 
         let cells = self.statistics.cells.iter_mut().zip(&simulated.plan.cells).zip(cases);
@@ -76,14 +73,14 @@ impl Assessment {
 
     pub(super) fn add_annual_figures(&mut self, simulated: &Comparison, cases: &[Option<Case>]) {
         let cells = &simulated.plan.cells;
-        let records = |index: usize, level| -> &[Record] {
+        let records = |index: usize| -> &[Record] {
             let case = cases[index].as_ref();
-            case.map_or(&simulated.records[index][..], |case| case.runs.at_level(level))
+            case.map_or(&simulated.records[index][..], |case| case.runs.records())
         };
         let rated = ByLevel::from_fn(|level| {
             Vec::from_iter(cells.iter().enumerate().filter_map(|(index, cell)| {
                 let model = cases[index].as_ref().map(|case| &case.model);
-                RatedCell::new(cell, records(index, level), model)
+                RatedCell::new(cell, records(index), model, level)
             }))
         });
         for design in &mut self.designs {
@@ -91,7 +88,7 @@ impl Assessment {
                 ByLevel::from_fn(|level| Year::of_design(&rated[level], &design.architecture));
         }
 
-        let runs = (0..cells.len()).map(|index| records(index, RtoLevel::FullRecovery));
+        let runs = (0..cells.len()).map(records);
         let cells = Vec::from_iter(cells.iter().zip(runs));
         self.totals_scope = add_totals(&mut self.designs, &cells, &rated.full_recovery);
     }

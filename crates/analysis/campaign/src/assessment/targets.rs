@@ -4,7 +4,7 @@ use hadr_core::engine::time::SimDuration;
 use serde::{Serialize, Serializer};
 
 use super::Confidence;
-use crate::rto_level::RtoLevel;
+use hadr_measure::rto_level::RtoLevel;
 use hadr_recovery::{FailureClass, Seconds};
 
 /// What a design must achieve.

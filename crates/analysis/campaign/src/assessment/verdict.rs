@@ -3,10 +3,15 @@
 //! [`Sample::verdict`] is the only such rule. The report page looks its results up in
 //! [`Sample::thresholds`].
 
+use std::cmp::Reverse;
+use std::sync::LazyLock;
+
 use hadr_core::engine::time::SimDuration;
-use hadr_measure::model_limit::{ModelLimit, Understated};
 use hadr_measure::quantile::Level;
-use hadr_runner::record::{Record, ServiceRecord};
+use hadr_measure::undecided::{Affects, Excess, Undecided};
+use hadr_runner::measurement::Measurement;
+use hadr_runner::record::Record;
+use hadr_text::{Phrase, phrase};
 use serde::Serialize;
 
 use super::{Confidence, Targets};
@@ -36,6 +41,22 @@ impl TargetVerdict {
             Self::Unknown => None,
             Self::ProvisionallyMissed | Self::Missed => Some(false),
         }
+    }
+
+    /// The verdict that remains if `undecided` holds. A pass becomes unknown, and so does a miss if
+    /// an entry affects the misses.
+    #[must_use]
+    pub fn given<'a>(self, undecided: impl IntoIterator<Item = &'a Undecided>) -> TargetVerdict {
+        undecided.into_iter().fold(self, |verdict, undecided| match undecided.affects {
+            Affects::Misses => TargetVerdict::Unknown,
+            Affects::Rto
+            | Affects::FullRecovery
+            | Affects::Rpo
+            | Affects::RpoUnderLoad
+            | Affects::SplitBrain
+            | Affects::CopyLag
+            | Affects::AllFigures => verdict.max(TargetVerdict::Unknown),
+        })
     }
 
     pub const fn is_provisional(self) -> bool {
@@ -75,12 +96,13 @@ impl Observation {
         Observation { figure, at_least, at_most: figure }
     }
 
-    fn limited_by(self, limit: &ModelLimit) -> Observation {
+    fn limited_by(self, limit: &Undecided) -> Observation {
         // A service that only reads has nothing to lose.
         if self.figure == Figure::NO_WRITES {
             return self;
         }
-        let sum = self.at_most.s.zip(limit.excess).map(|(own, it)| own.0.saturating_add(it));
+        let bounds = self.at_most.s.zip(limit.excess.bound());
+        let sum = bounds.map(|(own, excess)| own.0.saturating_add(excess));
         Observation { at_most: sum.map_or(Figure::UNKNOWN, Figure::value), ..self }
     }
 
@@ -93,17 +115,32 @@ impl Observation {
     }
 }
 
+/// The figures that do not depend on the percentile of the operators' time.
+#[derive(Clone, Copy, Debug)]
+struct Extremes {
+    median: Figure,
+    worst: Figure,
+}
+
 /// The RTO or the RPO of the worst service in each run.
 #[derive(Clone, Debug, Default)]
 pub struct Sample {
     runs: Vec<Observation>,
     is_data_destroyed: bool,
-    unknown_because: Option<String>,
-    /// The limit of a model that may hide the most.
-    limit: Option<ModelLimit>,
-    /// The median and the worst figure, if the operators' time in `runs` is that of a percentile.
-    pub(super) median_and_worst: Option<(Figure, Figure)>,
+    /// What the runs did not measure and what their models may hide, in order of appearance.
+    undecided: Vec<Undecided>,
+    /// Set if the operators' time in `runs` is that of a percentile.
+    extremes: Option<Extremes>,
 }
+
+static NO_RUNS: LazyLock<Undecided> = LazyLock::new(|| {
+    let reason = Phrase::new("no request was measured under the fault", "故障期间没有测到任何请求");
+    Undecided::unmeasured(Affects::AllFigures, reason)
+});
+static NO_AUDIT: LazyLock<Undecided> = LazyLock::new(|| {
+    let reason = Phrase::new("no workload verifies its writes", "没有负载校验自己的写入");
+    Undecided::unmeasured(Affects::Rpo, reason)
+});
 
 impl Sample {
     /// Whether `target` holds in the required share of runs.
@@ -118,7 +155,7 @@ impl Sample {
             TargetVerdict::Missed
         } else if allowed < misses {
             TargetVerdict::ProvisionallyMissed
-        } else if self.unknown_because().is_some() || allowed < unproven {
+        } else if self.unmeasured().is_some() || allowed < unproven {
             TargetVerdict::Unknown
         } else if confidence.shows_met(unproven, runs) {
             TargetVerdict::Met
@@ -148,12 +185,18 @@ impl Sample {
     }
 
     /// Adds to every run an outage that the simulation cannot show.
-    pub fn raise_to(&mut self, figure: Figure) {
+    pub(super) fn raise_to(&mut self, figure: Figure) {
         for run in &mut self.runs {
             *run = run.worst(Observation::new(figure, true));
         }
-        self.median_and_worst =
-            self.median_and_worst.map(|(median, worst)| (median.max(figure), worst.max(figure)));
+        if let Some(Extremes { median, worst }) = &mut self.extremes {
+            (*median, *worst) = (figure.max(*median), figure.max(*worst));
+        }
+    }
+
+    /// Takes the median from runs with `typical` operators, and the worst figure from `simulated`.
+    pub(super) fn set_extremes(&mut self, typical: &Sample, simulated: &Sample) {
+        self.extremes = Some(Extremes { median: typical.median(), worst: simulated.worst() });
     }
 
     /// The number of runs that are known to exceed `target`.
@@ -162,35 +205,35 @@ impl Sample {
     }
 
     /// Why no target can be shown to be met, if none can.
-    pub fn unknown_because(&self) -> Option<&str> {
-        let is_unmeasured = self.runs.iter().all(|run| run.figure == Figure::NO_WRITES);
-        match self.unknown_because.as_deref() {
-            None if self.runs.is_empty() => Some("no request was measured under the fault"),
-            None if is_unmeasured => Some("no workload verifies its writes"),
-            reason => reason,
+    pub fn unmeasured(&self) -> Option<&Undecided> {
+        match self.undecided.iter().find(|undecided| undecided.is_unmeasured()) {
+            None if self.runs.is_empty() => Some(&NO_RUNS),
+            None if self.runs.iter().all(|run| run.figure == Figure::NO_WRITES) => Some(&NO_AUDIT),
+            first => first,
         }
     }
 
     /// The limit of a model that may hide the most, whether or not it decides a verdict.
-    pub const fn limit(&self) -> Option<&ModelLimit> {
-        self.limit.as_ref()
+    pub fn limit(&self) -> Option<&Undecided> {
+        let limits = self.undecided.iter().filter(|undecided| !undecided.is_unmeasured());
+        // Of equally wide limits, the first counts.
+        limits.min_by_key(|limit| Reverse(limit.excess))
     }
 
     /// Why the runs cannot tell whether `target` is met, if a measurement is missing or a limit of
     /// a model could hide a miss.
-    pub fn undecided_because(&self, target: Seconds, confidence: Confidence) -> Option<&str> {
+    pub fn undecided_for(&self, target: Seconds, confidence: Confidence) -> Option<&Undecided> {
         let is_open = |run: &Observation| run.figure.meets(target) && !run.at_most.meets(target);
-        let is_limited = || {
+        let limit_decides = || {
             self.runs.iter().any(is_open)
                 && self.verdict(target, confidence) == TargetVerdict::Unknown
         };
-        let limit = self.limit().filter(|_| is_limited());
-        self.unknown_because().or(limit.map(|limit| limit.reason.as_str()))
+        self.unmeasured().or_else(|| self.limit().filter(|_| limit_decides()))
     }
 
     pub fn median(&self) -> Figure {
         let own = || self.at_rank(Level::MEDIAN.rank(self.runs().max(1)));
-        self.median_and_worst.map_or_else(own, |(median, _)| median)
+        self.extremes.map_or_else(own, |extremes| extremes.median)
     }
 
     /// The figure that more than half of the runs stay within. The median of two runs is the
@@ -206,7 +249,7 @@ impl Sample {
 
     pub fn worst(&self) -> Figure {
         let own = self.at_rank(self.runs().saturating_sub(1));
-        self.median_and_worst.map_or(own, |(_, worst)| own.max(worst))
+        self.extremes.map_or(own, |extremes| own.max(extremes.worst))
     }
 
     /// No quantile hides a run that is unknown or lost the data.
@@ -219,24 +262,47 @@ impl Sample {
         }
     }
 
-    /// Widens `observation` by `limit`, and keeps the limit if it is the widest so far.
-    fn widen(&mut self, observation: Observation, limit: &ModelLimit) -> Observation {
-        let width = |limit: &ModelLimit| limit.excess.unwrap_or(SimDuration::MAX);
-        if self.limit().is_none_or(|known| width(known) < width(limit)) {
-            self.limit = Some(limit.clone());
+    fn note(&mut self, undecided: &Undecided) {
+        if !self.undecided.contains(undecided) {
+            self.undecided.push(undecided.clone());
         }
-        observation.limited_by(limit)
     }
 
-    /// Adds one service to the last run.
-    fn observe(&mut self, observation: Observation, reason: impl FnOnce() -> String) {
+    /// Adds one service to the last run. `limits` are those of the models that the run has met.
+    fn observe<'a>(
+        &mut self,
+        mut observation: Observation,
+        limits: impl IntoIterator<Item = &'a Undecided>,
+        why_unknown: impl FnOnce() -> Undecided,
+    ) {
         if observation.figure == Figure::UNKNOWN {
-            self.unknown_because.get_or_insert_with(reason);
+            self.note(&why_unknown());
         }
-        if let Some(run) = self.runs.last_mut() {
-            *run = run.worst(observation);
+        for limit in limits {
+            self.note(limit);
+            observation = observation.limited_by(limit);
         }
+
+        let run = self.runs.last_mut().expect("a run was begun");
+        *run = run.worst(observation);
     }
+}
+
+/// Why the run cannot show all that happened to a service, if it cannot.
+fn missing_evidence(record: &Record, measured: &Measurement<'_>) -> Option<Phrase> {
+    let is_idle = measured.measure.acked == 0 && !measured.measure.rto.censored();
+    let idle = || {
+        let name = measured.service.mention();
+        phrase!("{name} served no request", "{name}没有完成任何请求", name)
+    };
+    record.missing_evidence(measured.service).or_else(|| is_idle.then(idle))
+}
+
+/// The time for which the clients of a service saw it down, whatever followed the run.
+fn observed_downtime(record: &Record, measured: &Measurement<'_>) -> Figure {
+    let level = record.evidence.services.get(&measured.service.name);
+    let unobserved = level.map(|level| level.unobserved).unwrap_or_default();
+    Figure::value(measured.measure.rto.span().saturating_sub(unobserved))
 }
 
 /// The runs of one design under one disaster, as targets see them.
@@ -248,53 +314,71 @@ pub struct Samples {
 }
 
 impl Samples {
-    /// Adds some services of one run.
+    /// Adds one run, of which only `services` count.
     pub(super) fn add<'a>(
         &mut self,
         record: &Record,
-        services: impl Iterator<Item = (&'a ServiceRecord, &'a Estimate)>,
+        services: impl Iterator<Item = (&'a Measurement<'a>, &'a Estimate)>,
     ) {
         let services = Vec::from_iter(services);
-        // An unbounded outage lasts until an operator acts, which this run has already waited for.
-        let mut phases = services.iter().flat_map(|(_, estimate)| &estimate.rto_phases);
-        let has_operator = phases.any(|phase| phase.computed);
-        let is_open = |limit: &&ModelLimit| limit.excess.is_some() || !has_operator;
+        // A run omits the services that had no requests, and then says nothing about them.
+        if services.is_empty() {
+            return;
+        }
+        self.rto.runs.push(Observation::NONE);
+        self.rpo.runs.push(Observation::NONE);
 
-        for (index, (service, estimate)) in services.into_iter().enumerate() {
-            let ServiceRecord { name, measure, .. } = service;
-            let is_idle = measure.acked == 0 && !measure.rto.censored();
-            let missing = record.missing_evidence(service);
-            let missing = missing.or_else(|| is_idle.then(|| format!("{name} served no request")));
+        let has_operator = services.iter().any(|(_, estimate)| estimate.has_computed_phase());
+        for (measured, estimate) in services {
+            self.add_service(record, measured, estimate, has_operator);
+        }
+    }
 
-            let [mut rto, mut rpo] = [estimate.rto, estimate.rpo]
-                .map(|figure| Observation::new(figure, missing.is_none()));
-            if estimate.rto == Figure::UNKNOWN {
-                // Whatever follows, the service was down for as long as its clients saw.
-                let level = record.evidence.services.get(name);
-                let unobserved = level.map(|level| level.unobserved).unwrap_or_default();
-                rto.at_least = Figure::value(measure.rto.span().saturating_sub(unobserved));
-            }
+    /// `has_operator` says whether the run has waited for an operator.
+    fn add_service(
+        &mut self,
+        record: &Record,
+        measured: &Measurement<'_>,
+        estimate: &Estimate,
+        has_operator: bool,
+    ) {
+        let missing = missing_evidence(record, measured);
+        let reason = missing.as_ref().or(estimate.undecided.as_ref().map(|own| &own.reason));
+        let unmeasured = |affects, otherwise| {
+            Undecided::unmeasured(affects, reason.cloned().unwrap_or(otherwise))
+        };
 
-            let of_rto = Understated::OF_RTO.iter().flat_map(|measure| record.limits_on(*measure));
-            for limit in of_rto.filter(is_open) {
-                rto = self.rto.widen(rto, limit);
-            }
-            let assumed_lag = estimate.assumed_lag();
-            for limit in record.limits_on(Understated::Rpo).chain(assumed_lag.as_ref()) {
-                rpo = self.rpo.widen(rpo, limit);
-            }
+        let mut rto = Observation::new(estimate.rto, missing.is_none());
+        if estimate.rto == Figure::UNKNOWN {
+            rto.at_least = observed_downtime(record, measured);
+        }
+        // An unbounded outage lasts until an operator acts, so it adds nothing to such a wait.
+        let can_lengthen = |limit: &&Undecided| limit.excess != Excess::Unbounded || !has_operator;
+        self.rto.observe(rto, record.undecided_on_rto(measured.level).filter(can_lengthen), || {
+            let name = measured.service.mention();
+            let otherwise = phrase!(
+                "{name} had not recovered when the run ended",
+                "仿真结束时{name}尚未恢复",
+                name
+            );
+            unmeasured(Affects::Rto, otherwise)
+        });
 
-            for (sample, observation, otherwise) in [
-                (&mut self.rto, rto, "had not recovered when the run ended"),
-                (&mut self.rpo, rpo, "has writes that could not be verified"),
-            ] {
-                sample.runs.extend((index == 0).then_some(Observation::NONE));
-                sample.is_data_destroyed |= estimate.rpo == Figure::PERMANENT;
-                sample.observe(observation, || {
-                    let reason = missing.as_ref().or(estimate.unknown_because.as_ref());
-                    reason.cloned().unwrap_or_else(|| format!("{name} {otherwise}"))
-                });
-            }
+        let rpo = Observation::new(estimate.rpo, missing.is_none());
+        let assumed_lag = estimate.assumed_lag();
+        self.rpo.observe(rpo, record.undecided_on(Affects::Rpo).chain(&assumed_lag), || {
+            let name = measured.service.mention();
+            let otherwise = phrase!(
+                "{name} has writes that could not be verified",
+                "{name}有无法校验的写入",
+                name
+            );
+            unmeasured(Affects::Rpo, otherwise)
+        });
+
+        if estimate.rpo == Figure::PERMANENT {
+            self.rto.is_data_destroyed = true;
+            self.rpo.is_data_destroyed = true;
         }
     }
 
@@ -306,10 +390,8 @@ impl Samples {
             .filter_map(|(sample, target)| Some(sample.verdict(target?, targets.confidence)));
 
         // An RPO says little about a service that is not known to return.
-        let is_unknown = targets.cover(class) && self.rto.unknown_because().is_some();
-        verdicts
-            .chain(is_unknown.then_some(TargetVerdict::Unknown))
-            .fold(TargetVerdict::Met, Ord::max)
+        let unknown_return = self.rto.unmeasured().filter(|_| targets.cover(class));
+        verdicts.fold(TargetVerdict::Met, Ord::max).given(unknown_return)
     }
 }
 
@@ -326,7 +408,7 @@ mod tests {
         let mut sample = Sample::default();
         for figure in parts.iter().flat_map(|&(runs, figure)| vec![figure; runs]) {
             sample.runs.push(Observation::NONE);
-            sample.observe(Observation::new(figure, true), String::new);
+            sample.observe(Observation::new(figure, true), [], || NO_RUNS.clone());
         }
         sample
     }
@@ -363,11 +445,12 @@ mod tests {
             rto_phases: Vec::new(),
             rpo: Figure::UNKNOWN,
             rpo_phases: Vec::new(),
-            unknown_because: None,
+            undecided: None,
             detection_delay_s: None,
         };
         let mut samples = Samples::default();
-        samples.add(&record, record.services.iter().zip([&estimate]));
+        let measured = record.measurement(&record.services[0], crate::RtoLevel::FullRecovery);
+        samples.add(&record, [(&measured, &estimate)].into_iter());
 
         let verdict = |target| samples.rto.verdict(seconds(target), Confidence::default());
         assert_eq!([90, 900].map(verdict), [ProvisionallyMissed, Unknown]);

@@ -9,7 +9,7 @@ mod tests;
 
 use hadr_core::model::Registry;
 use hadr_faults::{Fault, Kind};
-use hadr_recovery::model_limits::PossibleLimit;
+use hadr_recovery::undecided::PossibleLimit;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
 use hadr_text::{Phrase, StaticPhrase, phrase};

@@ -5,7 +5,7 @@ use hadr_faults::{Fault, Kind};
 use hadr_hdfs::fencing::script::CHANGE;
 use hadr_hdfs::keys;
 use hadr_hdfs::keys::client::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;
-use hadr_measure::model_limit::Understated;
+use hadr_measure::undecided::Affects;
 use hadr_recovery::switched_at;
 use hadr_runner::Record;
 use hadr_text::StaticPhrase;
@@ -120,7 +120,7 @@ pub(super) const ALL: &[Simplification] = &[
         ),
         limit: Some(
             Limit::on(
-                &[Understated::CopyLag],
+                &[Affects::CopyLag],
                 StaticPhrase::new(
                     "check the RPO of a site failover instead",
                     "改以站点切换的 RPO 为准",
@@ -138,7 +138,7 @@ pub(super) const ALL: &[Simplification] = &[
         ),
         limit: Some(
             Limit::on(
-                &[Understated::FullRecovery],
+                &[Affects::FullRecovery],
                 StaticPhrase::new(
                     "raise run.stability and run.horizon until the DataNode is marked dead",
                     "调大 run.stability 和 run.horizon，直到该 DataNode 被标记为死亡",

@@ -7,7 +7,7 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::Role;
 use hadr_faults::{Fault, Kind};
-use hadr_measure::model_limit::Understated;
+use hadr_measure::undecided::Affects;
 use hadr_rdbms::protocol::standbys::Level;
 use hadr_rdbms::{keys, postgres_keys};
 use hadr_runner::Record;
@@ -57,7 +57,7 @@ pub(super) const FILES: Simplification = Simplification {
     ),
     limit: Some(
         Limit::on(
-            &[Understated::Rto, Understated::Rpo],
+            &[Affects::Rto, Affects::Rpo],
             StaticPhrase::new("set fsync = on", "设置 fsync = on"),
         )
         .in_runs(keeps_primary),

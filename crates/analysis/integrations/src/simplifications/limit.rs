@@ -1,8 +1,8 @@
 //! Says which verdicts a simplification leaves open, by how much, and what would settle them.
 
 use hadr_core::engine::time::SimDuration;
-use hadr_measure::model_limit::{ModelLimit, Understated};
-use hadr_recovery::model_limits::PossibleLimit;
+use hadr_measure::undecided::{Affects, Excess, Undecided};
+use hadr_recovery::undecided::PossibleLimit;
 use hadr_runner::Record;
 use hadr_text::{Phrase, StaticPhrase, phrase};
 
@@ -17,7 +17,7 @@ pub(crate) const DRILL: StaticPhrase =
 
 #[derive(Clone, Copy)]
 pub(crate) struct Limit {
-    measures: &'static [Understated],
+    measures: &'static [Affects],
     /// An imperative sentence without its full stop.
     remedy: StaticPhrase,
     excess: fn(&Plan<'_>) -> Option<SimDuration>,
@@ -27,21 +27,21 @@ pub(crate) struct Limit {
 
 impl Limit {
     /// An unbounded limit on every run.
-    pub(crate) const fn on(measures: &'static [Understated], remedy: StaticPhrase) -> Limit {
+    pub(crate) const fn on(measures: &'static [Affects], remedy: StaticPhrase) -> Limit {
         Limit { measures, remedy, excess: |_| None, is_met_by: |_| true, has_note: true }
     }
 
     pub(crate) const fn on_rto(remedy: StaticPhrase) -> Limit {
-        Limit::on(&[Understated::Rto], remedy)
+        Limit::on(&[Affects::Rto], remedy)
     }
 
     pub(crate) const fn on_rpo(remedy: StaticPhrase) -> Limit {
-        Limit::on(&[Understated::Rpo], remedy)
+        Limit::on(&[Affects::Rpo], remedy)
     }
 
     /// A second writer diverges, and one side's writes are then lost.
     pub(crate) const fn on_divergence(remedy: StaticPhrase) -> Limit {
-        Limit::on(&[Understated::Rpo, Understated::SplitBrain], remedy)
+        Limit::on(&[Affects::Rpo, Affects::SplitBrain], remedy)
     }
 
     /// A target with this much room to spare is still met.
@@ -76,9 +76,9 @@ impl Limit {
             remedy,
             bound,
         );
-        Vec::from_iter(self.measures.iter().map(|&measure| PossibleLimit {
-            limit: ModelLimit { measure, excess, reason: reason.english.clone() },
-            reason: reason.clone(),
+        let excess = excess.map_or(Excess::Unbounded, Excess::AtMost);
+        Vec::from_iter(self.measures.iter().map(|&affects| PossibleLimit {
+            limit: Undecided { affects, excess, reason: reason.clone() },
             is_met_by: self.is_met_by,
         }))
     }

@@ -12,7 +12,7 @@ mod sole_servers;
 pub(crate) mod tests;
 pub(crate) mod timing;
 
-use hadr_recovery::model_limits::PossibleLimit;
+use hadr_recovery::undecided::PossibleLimit;
 use hadr_scenario::model::Scenario;
 use hadr_text::{Phrase, StaticPhrase};
 

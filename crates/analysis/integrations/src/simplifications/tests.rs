@@ -39,7 +39,7 @@ impl Case {
     /// The notes, and the reasons of the limits, since a slight limit has no note.
     fn warnings(&self) -> Vec<String> {
         let scenario = self.scenario();
-        let reasons = super::limits(&scenario).into_iter().map(|it| it.reason);
+        let reasons = super::limits(&scenario).into_iter().map(|possible| possible.limit.reason);
         super::warnings(&scenario).into_iter().chain(reasons).map(|it| it.english).collect()
     }
 

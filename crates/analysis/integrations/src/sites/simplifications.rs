@@ -2,7 +2,7 @@
 
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::Fault;
-use hadr_measure::model_limit::Understated;
+use hadr_measure::undecided::Affects;
 use hadr_recovery::switched_at;
 use hadr_runner::Record;
 use hadr_sites::keys::{MOVES_ADDRESSES, NAME_TTL};
@@ -54,7 +54,7 @@ pub(super) const ALL: &[Simplification] = &[
         ),
         limit: Some(
             Limit::on(
-                &[Understated::SplitBrain],
+                &[Affects::SplitBrain],
                 StaticPhrase::new(
                     "add an hdfs-write workload beside Kudu's",
                     "在 Kudu 的负载之外再加入 hdfs-write 负载",

@@ -10,6 +10,7 @@ use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use serde::{Deserialize, Serialize};
 
+use crate::phase::Phase;
 use crate::{Rto, ServiceMeasure};
 
 /// A period in which a service, or a part of it, is down.
@@ -88,9 +89,6 @@ pub struct RealReach {
     pub share_max_ppm: u64,
 }
 
-/// The name, duration and parts of a phase on the critical path.
-pub(crate) type PhaseFields = (String, SimDuration, Vec<(String, SimDuration)>);
-
 /// One service in one run, measured against the service level.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -106,7 +104,8 @@ pub struct ServiceLevel {
     /// What the service was waiting for when the run ended, if it was down.
     pub waiting_for: Vec<String>,
     /// Of the longest interruption, if they differ from those of full recovery.
-    pub phases: Vec<PhaseFields>,
+    #[serde(serialize_with = "crate::phase::as_arrays")]
+    pub phases: Vec<Phase>,
 }
 
 impl ServiceLevel {

@@ -10,6 +10,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::core::Lifecycle;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Arrival;
+use hadr_measure::rto_level::RtoLevel;
 use hadr_oracle::Gap;
 
 pub use self::situation::Situation;
@@ -105,7 +106,7 @@ impl Session {
 
     /// Makes the run inconclusive, unless every service is already down.
     pub(crate) fn report_unseen(&self, Unseen(unseen): Unseen, record: &mut Record) {
-        if record.at_service_level().services.iter().all(|one| one.measure.rto.censored()) {
+        if record.measurements(RtoLevel::Service).all(|service| service.measure.rto.censored()) {
             return;
         }
 

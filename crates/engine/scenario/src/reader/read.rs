@@ -58,6 +58,8 @@ pub struct Loaded {
     pub unused: Vec<String>,
     /// The settings as written, with source locations.
     pub said: Vec<RawSetting>,
+    /// The file that states the description, if any does.
+    pub about_file: Option<String>,
 }
 
 impl Loaded {

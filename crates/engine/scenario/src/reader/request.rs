@@ -1,5 +1,6 @@
 //! Runs the steps of loading a file, and collects what the user should be told about it.
 
+use super::fields::Fields;
 use super::raw_settings::collect_settings;
 use super::read::{Document, Loaded, read_root};
 use super::removed_roles::check_unused;
@@ -85,8 +86,10 @@ impl<'a> Request<'a> {
             format!("{}: {}{}", at(key.place), name(key), reason.unwrap_or_default())
         });
         let said = collect_settings(&root, &sources, self.vocabulary);
+        let about = Fields(&root).node("about");
+        let about_file = about.map(|node| sources.name(node.place.source).to_string());
         Ok(Reading {
-            loaded: Loaded { document, unused: listed.collect(), said },
+            loaded: Loaded { document, unused: listed.collect(), said, about_file },
             warnings: warnings.collect(),
             has_removals: !removals.is_empty(),
         })

@@ -148,7 +148,7 @@ fn facts(assessment: &Assessment, index: usize) -> Vec<Phrase> {
     let design = &assessment.designs[index];
     let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
     let mut facts = Vec::from_iter(cells.filter_map(|cell| {
-        let [rto, rpo] = [(cell.rto?, &cell.rto_phases), (cell.rpo?, &cell.rpo_phases)].map(
+        let [rto, rpo] = [(cell.rto()?, cell.rto_phases()), (cell.rpo()?, cell.rpo_phases())].map(
             |(total, phases)| {
                 let (total, terms) = (figure(total), names::phases(phases));
                 // A computed phase rests on an assumption, which the reader may want to correct.

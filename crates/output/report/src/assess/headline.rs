@@ -84,7 +84,7 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
         (now.needs_operator(), now.only_slow().is_none(), known_rto(now))
     });
     let Some(row) = worst else {
-        let unmeasured = rows.iter().find(|row| row.now.not_measured.is_some());
+        let unmeasured = rows.iter().find(|row| row.now.not_measured().is_some());
         let reason = unmeasured.and_then(|row| wording::unknown_because(assessment, row.now));
         let reason = reason.map(|reason| phrase!(", because {reason}", "：{reason}", reason));
         let reason = reason.unwrap_or_default();
@@ -104,7 +104,7 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
         );
     }
     if let Some(wait) = row.now.only_slow().map(names::time) {
-        let system = wording::systems(assessment, row.now.slow_until_repair_s.keys());
+        let system = wording::systems(assessment, row.now.observed.slow_until_repair.keys());
         return phrase!(
             "{condition}, requests to {system} succeed, but take up to {wait} until an operator \
              acts",
@@ -115,9 +115,10 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
         );
     }
     // The slowest service may be one that still answers.
-    let (slowest, down) = (&row.now.headline.rto_service, &row.now.down_until_repair);
+    let (slowest, down) =
+        (&row.now.figures.headline.rto_service, &row.now.observed.down_until_repair);
     let service = down.get(slowest).or(down.first()).unwrap_or(slowest);
-    if row.now.stopped_uses.contains(service) {
+    if row.now.observed.stopped_uses.contains(service) {
         let service = chinese::name(service);
         return phrase!(
             "{condition}, an operator must act to restore {service}",
@@ -137,9 +138,11 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
 
 fn data_loss(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<Phrase> {
     // One service's unknown RPO must not hide another's loss.
-    let is_lossy = |row: &&Row<'_>| row.now.loses_data() || !row.now.lossy_services.is_empty();
+    let is_lossy =
+        |row: &&Row<'_>| row.now.loses_data() || !row.now.figures.lossy_services.is_empty();
     let row = rows.iter().find(is_lossy)?;
-    let (of, condition) = (wording::systems(assessment, &row.now.lossy_services), row.condition());
+    let (of, condition) =
+        (wording::systems(assessment, &row.now.figures.lossy_services), row.condition());
     let of = if of.english.is_empty() { of } else { phrase!(" of {of}", "（{of}）", of) };
     Some(phrase!(
         "Acknowledged writes{of} are lost {condition}.",
@@ -189,14 +192,14 @@ fn main_gain(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<Phr
         let others = outcomes.iter().zip(&advice.after);
         let others = others.filter(|(now, _)| !hosts.is_empty() && now.lost_hosts == *hosts);
         let all = others.map(|(_, after)| after).chain(row.after);
-        let after = all.max_by_key(|after| after.headline.rto)?;
-        row.now.headline.is_slower_than(&after.headline).then_some((row, after))
+        let after = all.max_by_key(|after| after.figures.headline.rto)?;
+        row.now.figures.headline.is_slower_than(&after.figures.headline).then_some((row, after))
     });
     let (row, after) = gains.min_by_key(|(Row { now, .. }, after)| {
         // Ending a wait for an operator matters most, and hosts fail more often than racks.
         let ends_wait = now.needs_operator() && !after.needs_operator();
         let wait = ends_wait.then(|| (now.class == FailureClass::Host, now.typical_rto()));
-        let times = now.headline.rto.s.zip(after.headline.rto.s);
+        let times = now.figures.headline.rto.s.zip(after.figures.headline.rto.s);
         Reverse((wait, times.map(|(from, to)| from.0.saturating_sub(to.0))))
     })?;
 
@@ -204,7 +207,8 @@ fn main_gain(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Option<Phr
         1 => Phrase::new("one change", "这 1 项修改"),
         count => phrase!("the {count} changes", "全部 {count} 项修改"),
     };
-    let (condition, rtos) = (row.condition(), [row.now.headline.rto, after.headline.rto]);
+    let (condition, rtos) =
+        (row.condition(), [row.now.figures.headline.rto, after.figures.headline.rto]);
     let [from, to] = rtos.map(duration);
     // The table shows no gain for a failure that still waits for a repair.
     if from == to || rtos.iter().any(|rto| rto.s.is_none()) {

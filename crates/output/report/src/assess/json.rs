@@ -1,12 +1,50 @@
 //! Renders `hadr.assess/1`.
 
 use hadr_assess::ClusterAssessment;
+use hadr_assess::outcome::Outcome;
+use hadr_campaign::assessment::Targets;
 use hadr_notes::NoteKind;
 use serde_json::{Value, json};
 
 use super::{leftovers, wording};
 use crate::evidence::Evidence;
 use crate::{check, notes};
+
+fn outcome_fields(outcome: &Outcome, targets: &Targets) -> Value {
+    let Outcome { figures, observed, class, lost_hosts, .. } = outcome;
+    let has_target = targets.cover(*class);
+    let mut fields = json!({
+        "class": class,
+        "runs": figures.runs,
+        "headline": figures.headline,
+        "headline_median": outcome.median_rto(),
+        "service_rto": figures.service_rto,
+        "service_downtime": figures.service_downtime,
+        "rpo": figures.rpo,
+        "split_brain_grade": figures.split_brain,
+        "interruptions": observed.interruptions,
+        "partial_outage": observed.partial_outage,
+        "degradation": observed.degradation,
+        "slow_until_repair_s": observed.slow_until_repair,
+        "waiting_for": observed.waiting_for,
+        "split_brain_measured": observed.split_brain_measured,
+        "stale_reads_measured": observed.stale_reads_measured,
+        "violated": observed.violated,
+        "lost_hosts": lost_hosts,
+        "not_measured": outcome.not_measured(),
+        "unknown_because": outcome.unknown_because(targets),
+        "verdict": has_target.then(|| outcome.verdict(targets)),
+        "meets_targets": outcome.meets(targets).filter(|_| has_target),
+    });
+
+    // The times to full recovery stand beside the other fields.
+    if let (Value::Object(fields), Value::Object(times)) =
+        (&mut fields, json!(figures.full_recovery))
+    {
+        fields.extend(times);
+    }
+    fields
+}
 
 pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     let ClusterAssessment { advice, targets, impacts, seeds, .. } = assessment;
@@ -16,17 +54,8 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
         drill.as_object_mut().into_iter().for_each(|it| it.retain(|key, _| key == "injury"));
     }
     let failures = assessment.failures.iter().enumerate().map(|(at, failure)| {
-        let [before, after] = [&assessment.outcomes, &advice.after].map(|outcomes| {
-            let outcome = outcomes.get(at)?;
-            let mut value = json!(outcome);
-            value.as_object_mut()?.append(json!(outcome.full_recovery).as_object_mut()?);
-            value["verdict"] =
-                json!(targets.cover(outcome.class).then(|| outcome.verdict(targets)));
-            value["unknown_because"] = json!(outcome.unknown_because(targets));
-            value["meets_targets"] =
-                json!(outcome.meets(targets).filter(|_| targets.cover(outcome.class)));
-            Some(value)
-        });
+        let [before, after] = [&assessment.outcomes, &advice.after]
+            .map(|outcomes| outcomes.get(at).map(|outcome| outcome_fields(outcome, targets)));
         let fault = failure.fault.to_string();
         json!({ "name": failure.name, "fault": fault, "before": before, "after": after })
     });

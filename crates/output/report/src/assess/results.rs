@@ -36,19 +36,19 @@ pub(super) fn results(assessment: &ClusterAssessment<'_>) -> Value {
 }
 
 fn rto_ms(outcome: &Outcome) -> u64 {
-    outcome.headline.rto.s.map_or(0, |rto| rto.0.as_millis())
+    outcome.figures.headline.rto.s.map_or(0, |rto| rto.0.as_millis())
 }
 
 /// The RTO of most runs, if it reads differently from the one that the cell shows.
 fn typical(outcome: &Outcome) -> Option<Phrase> {
-    let (typical, shown) = (outcome.typical_rto(), outcome.headline.rto);
+    let (typical, shown) = (outcome.typical_rto(), outcome.figures.headline.rto);
     Some(figure(typical)).filter(|text| typical < shown && *text != figure(shown))
 }
 
 fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Value {
     let targets = &assessment.targets;
     let verdict = wording::target_verdict(outcome, targets);
-    let is_dual_active = outcome.split_brain_grade == Grade::DualActive;
+    let is_dual_active = outcome.figures.split_brain == Grade::DualActive;
     json!({
         "figures": wording::figures(outcome).each_ref().map(both),
         "affected": both(&wording::affected(assessment, outcome)),
@@ -56,32 +56,32 @@ fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Va
         "percent": (rto_ms(outcome) * 100 / scale).min(100),
         "assumed": outcome.needs_operator(),
         "lossy": outcome.loses_data(),
-        "harmful": outcome.split_brain_grade.is_harmful(),
+        "harmful": outcome.figures.split_brain.is_harmful(),
         "verdict": verdict.as_ref().map(both),
         "class": verdict.map(|_| names::verdict(outcome.meets(targets)).english),
         "provisional": outcome.verdict(targets).is_provisional(),
         "typical": typical(outcome).as_ref().map(both),
-        "partial": outcome.partial_outage,
+        "partial": outcome.observed.partial_outage,
         "details": Value::from_iter(details(outcome).map(|line| both(&line))),
-        "reads_unmeasured": is_dual_active && !outcome.stale_reads_measured,
-        "degraded": outcome.degradation.as_ref().map(|it| both(&sentence(wording::degraded(it)))),
+        "reads_unmeasured": is_dual_active && !outcome.observed.stale_reads_measured,
+        "degraded": outcome.observed.degradation.as_ref().map(|it| both(&sentence(wording::degraded(it)))),
         "slow": wording::slow(outcome).map(|text| both(&sentence(text))),
-        "waiting_for": waits::waiting_for(&outcome.waiting_for).as_ref().map(both),
-        "violated": both(&some_own(&outcome.violated, 10)),
+        "waiting_for": waits::waiting_for(&outcome.observed.waiting_for).as_ref().map(both),
+        "violated": both(&some_own(&outcome.observed.violated, 10)),
         "unknown": wording::unknown_because(assessment, outcome).map(|it| both(&sentence(it))),
     })
 }
 
 /// Where the time goes, and how each service fares.
 fn details(outcome: &Outcome) -> impl Iterator<Item = Phrase> {
-    let headline = &outcome.headline;
+    let headline = &outcome.figures.headline;
     let (slowest, phases) =
         (names::service(&headline.rto_service), names::phases(&headline.rto_phases));
     let services = Phrase::list(headline.rto_by_service.iter().map(|(name, rto)| {
         let (service, rto) = (names::service(name), figure(*rto));
         phrase!("{service} {rto}", "{service} {rto}", service, rto)
     }));
-    let (count, full) = (outcome.interruptions, figure(outcome.full_recovery.rto));
+    let (count, full) = (outcome.observed.interruptions, figure(outcome.figures.full_recovery.rto));
     let lines = [
         (headline.rto.kind == FigureKind::Value)
             .then(|| phrase!("{slowest}: {phases}", "{slowest}：{phases}", slowest, phases)),

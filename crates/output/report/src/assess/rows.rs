@@ -27,7 +27,8 @@ pub(super) struct Row<'a> {
 
 /// The RTO of the slowest service that can be judged.
 pub(super) fn known_rto(outcome: &Outcome) -> Option<Figure> {
-    let rtos = outcome.headline.rto_by_service.values().chain([&outcome.headline.rto]);
+    let rtos =
+        outcome.figures.headline.rto_by_service.values().chain([&outcome.figures.headline.rto]);
     rtos.filter(|rto| rto.s.is_some()).max().copied()
 }
 
@@ -75,9 +76,13 @@ pub(super) fn rows<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Row<'a>> {
     let mut rows = Vec::from_iter(rows);
     rows.sort_by_key(|Row { now, after, is_assumed, .. }| {
         let is_missed = now.meets(targets) == Some(false);
-        let harm = (now.loses_data(), now.split_brain_grade.is_harmful());
-        let rtos = (now.headline.rto, known_rto(now), after.map(|after| after.headline.rto));
-        let repair = now.needs_operator().then_some(now.headline.rto);
+        let harm = (now.loses_data(), now.figures.split_brain.is_harmful());
+        let rtos = (
+            now.figures.headline.rto,
+            known_rto(now),
+            after.map(|after| after.figures.headline.rto),
+        );
+        let repair = now.needs_operator().then_some(now.figures.headline.rto);
         Reverse((!is_assumed, is_missed, repair, harm, rtos))
     });
     // A row stays if it shows a loss of data that the worse row of its host does not.

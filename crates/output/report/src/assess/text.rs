@@ -88,12 +88,12 @@ fn pointer_to(procedures: &[&Procedure]) -> String {
 }
 
 fn recovery(outcome: &Outcome) -> String {
-    match (outcome.headline.rto.s, known_rto(outcome)) {
+    match (outcome.figures.headline.rto.s, known_rto(outcome)) {
         (Some(_), _) if outcome.needs_operator() => {
             let state = if outcome.only_slow().is_some() { "slow" } else { "operator" };
-            format!("{state}, {}", figure(outcome.headline.rto))
+            format!("{state}, {}", figure(outcome.figures.headline.rto))
         }
-        (Some(_), _) => duration(outcome.headline.rto).english,
+        (Some(_), _) => duration(outcome.figures.headline.rto).english,
         (None, Some(others)) => format!("unknown; others {}", duration(others)),
         (None, None) => "unknown".to_string(),
     }
@@ -101,13 +101,16 @@ fn recovery(outcome: &Outcome) -> String {
 
 /// The data loss, and any split brain that clients notice.
 fn harm(outcome: &Outcome) -> String {
-    let is_intact = outcome.rpo != Figure::UNKNOWN && !hadr_campaign::is_loss(outcome.rpo);
-    let loss = match outcome.rpo == Figure::UNKNOWN && !outcome.lossy_services.is_empty() {
+    let is_intact =
+        outcome.figures.rpo != Figure::UNKNOWN && !hadr_campaign::is_loss(outcome.figures.rpo);
+    let loss = match outcome.figures.rpo == Figure::UNKNOWN
+        && !outcome.figures.lossy_services.is_empty()
+    {
         true => "some".to_string(),
         false if is_intact => "none".to_string(),
-        false => figure(outcome.rpo),
+        false => figure(outcome.figures.rpo),
     };
-    match outcome.split_brain_grade {
+    match outcome.figures.split_brain {
         grade if grade.is_harmful() => format!("{loss}; {}", grade.name()),
         _ => loss,
     }
@@ -332,8 +335,10 @@ impl Screen<'_> {
         ];
         let mut lines = vec![Vec::from_iter(header.into_iter().flatten().map(String::from))];
         lines.extend(rows.iter().map(|row| cells(row.label().english, row.now, row.after)));
-        if let Some(now) = others.iter().map(|row| row.now).max_by_key(|it| it.headline.rto) {
-            let after = others.iter().filter_map(|row| row.after).max_by_key(|it| it.headline.rto);
+        if let Some(now) = others.iter().map(|row| row.now).max_by_key(|it| it.figures.headline.rto)
+        {
+            let after =
+                others.iter().filter_map(|row| row.after).max_by_key(|it| it.figures.headline.rto);
             lines.push(cells(
                 format!("Worst of {}", plural(others.len(), "other failure")),
                 now,
@@ -367,14 +372,17 @@ impl Screen<'_> {
         let mut remarks = Vec::from_iter(details.then(|| wording::basis(assessment).english));
         if let Some(row) = rows.iter().find(|row| wording::is_repair_assumed(row.now)) {
             remarks.push("The operator's repair time is assumed.".to_string());
-            if details && (row.now.runs as u64) < all_runs {
-                remarks.push(format!("Such a failure got only {}.", plural(row.now.runs, "run")));
+            if details && (row.now.figures.runs as u64) < all_runs {
+                remarks.push(format!(
+                    "Such a failure got only {}.",
+                    plural(row.now.figures.runs, "run")
+                ));
             }
         }
         if !remarks.is_empty() {
             self.wrap(Some(Ink::Faint), "  ", &remarks.join(" "));
         }
-        let mut unknown = rows.iter().filter(|row| row.now.not_measured.is_none());
+        let mut unknown = rows.iter().filter(|row| row.now.not_measured().is_none());
         let unknown = unknown.find_map(|row| Some((row, row.now.unknown_because(targets)?)));
         if let Some((row, reason)) = unknown {
             let text = format!("{}, {reason}.", capitalised(&row.condition().english));
@@ -384,7 +392,8 @@ impl Screen<'_> {
         let most_degraded = |outcomes: &[Outcome]| {
             let all = assessment.failures.iter().zip(outcomes);
             let all = all.filter(|(_, outcome)| !outcome.needs_operator());
-            let all = all.filter_map(|(it, one)| Some((&it.name, one.degradation.as_ref()?)));
+            let all =
+                all.filter_map(|(it, one)| Some((&it.name, one.observed.degradation.as_ref()?)));
             let (name, found) = all.max_by_key(|(_, found)| found.weight())?;
             Some((found.weight(), format!("{}, {}.", after(name), wording::degraded(found))))
         };

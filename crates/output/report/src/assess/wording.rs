@@ -35,20 +35,20 @@ pub(super) fn counted(count: usize, [one, many, chinese]: [&str; 3]) -> Phrase {
 }
 
 pub(super) const fn is_repair_assumed(outcome: &Outcome) -> bool {
-    outcome.needs_operator() && outcome.headline.rto.s.is_some()
+    outcome.needs_operator() && outcome.figures.headline.rto.s.is_some()
 }
 
 /// The RTO, RPO and split brain. An asterisk marks an assumed repair time.
 pub(super) fn figures(outcome: &Outcome) -> [Phrase; 3] {
     // Fencing has made an overlap harmless if no client noticed it.
-    let harm = Some(outcome.split_brain_grade).filter(|grade| grade.is_harmful());
-    let grade = match outcome.split_brain_measured {
+    let harm = Some(outcome.figures.split_brain).filter(|grade| grade.is_harmful());
+    let grade = match outcome.observed.split_brain_measured {
         true => names::grade(harm.unwrap_or(Grade::None)),
         false => Phrase::new("not measured", "未测量"),
     };
-    let rto = names::figure(outcome.headline.rto);
+    let rto = names::figure(outcome.figures.headline.rto);
     let mark = if is_repair_assumed(outcome) { "*" } else { "" };
-    [phrase!("{rto}{mark}", "{rto}{mark}", rto), names::figure(outcome.rpo), grade]
+    [phrase!("{rto}{mark}", "{rto}{mark}", rto), names::figure(outcome.figures.rpo), grade]
 }
 
 /// The verdict on one failure, or `None` if its class has no target.
@@ -61,7 +61,7 @@ pub(super) fn target_verdict(outcome: &Outcome, targets: &Targets) -> Option<Phr
 
 /// The time by which the RTO exceeds its target, if rounding makes the two look equal.
 fn hidden_excess(outcome: &Outcome, targets: &Targets) -> Option<Phrase> {
-    let (rto, target) = (outcome.headline.rto.s?, targets.rto(outcome.class)?);
+    let (rto, target) = (outcome.figures.headline.rto.s?, targets.rto(outcome.class)?);
     let is_hidden = target < rto && names::time(rto) == names::time(target);
     is_hidden.then(|| Phrase::rounded(rto.0 - target.0))
 }
@@ -71,9 +71,7 @@ pub(super) fn unknown_because(
     assessment: &ClusterAssessment<'_>,
     outcome: &Outcome,
 ) -> Option<Phrase> {
-    let reason = outcome.unknown_because(&assessment.targets)?;
-    let known = outcome.possible_reasons.iter().find(|it| it.english == reason);
-    Some(known.cloned().unwrap_or_else(|| names::reason(reason)))
+    outcome.unknown_because(&assessment.targets).map(|undecided| undecided.reason.clone())
 }
 
 pub(super) fn degraded(found: &Degraded) -> Phrase {
@@ -99,8 +97,9 @@ pub(super) fn degraded(found: &Degraded) -> Phrase {
 
 /// The services that answer, but too slowly until the repair.
 pub(super) fn slow(outcome: &Outcome) -> Option<Phrase> {
-    let wait = names::time(*outcome.slow_until_repair_s.values().max()?);
-    let services = some(outcome.slow_until_repair_s.keys().map(|name| names::service(name)), 3);
+    let wait = names::time(*outcome.observed.slow_until_repair.values().max()?);
+    let services =
+        some(outcome.observed.slow_until_repair.keys().map(|name| names::service(name)), 3);
     Some(phrase!(
         "{services} take up to {wait}, until the repair",
         "修复之前，请求（{services}）最长要 {wait}",
@@ -410,13 +409,13 @@ pub(super) fn systems<'a>(
 /// The systems that are out for at least half of a failure's recovery time.
 pub(super) fn affected(assessment: &ClusterAssessment<'_>, outcome: &Outcome) -> Phrase {
     let Some(Seconds(longest)) = super::rows::known_rto(outcome).and_then(|rto| rto.s) else {
-        return systems(assessment, &outcome.down_until_repair);
+        return systems(assessment, &outcome.observed.down_until_repair);
     };
     let is_long = |rto: &Figure| match rto.s {
         Some(Seconds(own)) => rto.kind == FigureKind::Value && longest.scaled(1, 2) <= own,
         None => outcome.needs_operator(),
     };
-    let services = outcome.headline.rto_by_service.iter().filter(|(_, rto)| is_long(rto));
+    let services = outcome.figures.headline.rto_by_service.iter().filter(|(_, rto)| is_long(rto));
     let Phrase { english, chinese } = systems(assessment, services.map(|(name, _)| name));
     Phrase::new(english.replace("the ", ""), chinese)
 }

@@ -16,7 +16,7 @@ pub(super) fn find<'a>(all: &'a Assessment, cell: &CellSummary) -> Option<&'a Ce
 
 /// The text for an RTO of zero.
 pub(super) fn below(cell: &CellAssessment, service: &str) -> String {
-    let figures = cell.services.get(service);
+    let figures = cell.services().get(service);
     if figures.is_some_and(|figures| figures.rto == Figure::UNKNOWN) {
         return "unknown".to_owned();
     }
@@ -37,7 +37,7 @@ pub(super) fn headline(
         entry.value = below(cell, service);
     }
 
-    let Some(figures) = cell.services.get(service) else { return };
+    let Some(figures) = cell.services().get(service) else { return };
     if figures.headline.as_ref().is_some_and(|headline| headline.rto.tail == Figure::UNKNOWN) {
         "unknown".clone_into(&mut entry.value);
     }

@@ -141,7 +141,7 @@ fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<St
     let checks = assessment.cells_of(design).flat_map(|cell| {
         let class = cell.class.filter(|class| counts(answer, *class));
         let [rto, rpo] = [Targets::rto, Targets::rpo].map(|target| target(targets, class?));
-        [("RTO", &cell.samples.rto, rto), ("RPO", &cell.samples.rpo, rpo)].map(
+        [("RTO", &cell.judged().samples.rto, rto), ("RPO", &cell.judged().samples.rpo, rpo)].map(
             |(name, sample, target)| {
                 Some((sample.runs_over(target?), name, sample, &cell.disaster))
             },

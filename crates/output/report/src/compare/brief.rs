@@ -176,22 +176,22 @@ pub(super) fn computed_phases(assessment: &Assessment, paint: Paint) -> String {
         let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
         let rows = cells.flat_map(|cell| {
             let rto =
-                cell.headline.as_ref().and_then(|one| sum(one.rto.tail, &cell.headline_phases));
-            let rpo = cell.rpo.and_then(|rpo| match rpo {
+                cell.headline.as_ref().and_then(|one| sum(one.rto.tail, &cell.judged().rto_phases));
+            let rpo = cell.rpo().and_then(|rpo| match rpo {
                 Figure::PERMANENT | Figure::UNBOUNDED => Some(figure(rpo)),
-                _ => sum(rpo, &cell.rpo_phases),
+                _ => sum(rpo, cell.rpo_phases()),
             });
-            let resynchronisation = cell.resynchronisation_s.map(time);
-            let protection = match cell.protected_again.and_then(|time| time.s) {
+            let resynchronisation = cell.aftermath().resynchronisation_s.map(time);
+            let protection = match cell.aftermath().protected_again.and_then(|time| time.s) {
                 Some(_) => "protected again after",
                 None => "time to restore protection:",
             };
             let texts = [
                 ("RTO", rto),
                 ("RPO", rpo),
-                ("noticed after", cell.detection_delay_s.map(redone_writes)),
+                ("noticed after", cell.aftermath().detection_delay_s.map(redone_writes)),
                 ("resynchronisation", resynchronisation),
-                (protection, cell.protected_again.map(figure)),
+                (protection, cell.aftermath().protected_again.map(figure)),
             ];
             texts.map(|(label, text)| Some((&*cell.disaster, format!("{label} {}", text?))))
         });

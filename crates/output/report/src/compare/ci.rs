@@ -39,7 +39,9 @@ pub fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
                     Some(_) => figures::misses(design.misses_in(class)),
                     None => figures::shortfalls(design),
                 }];
-                parts.extend(design.misses_in(class).find_map(|miss| miss.unknown_because.clone()));
+                let undecided =
+                    design.misses_in(class).find_map(|miss| miss.unknown_because.as_ref());
+                parts.extend(undecided.map(ToString::to_string));
                 parts.extend(design.hypothetical.then(|| HYPOTHETICAL_NOTE.to_owned()));
                 parts.retain(|text| !text.is_empty());
                 let text =

@@ -131,7 +131,7 @@ pub(super) fn unknown(
         let mut reasons = cells.filter_map(|cell| {
             let Headline { rto, rpo, .. } = cell.class.and(cell.headline.as_ref())?;
             let unknown = [rto, rpo].into_iter().find(|one| one.tail == Figure::UNKNOWN)?;
-            Some((cell.disaster.as_str(), unknown.unknown_because.clone()?))
+            Some((cell.disaster.as_str(), unknown.unknown_because.as_ref()?.to_string()))
         });
         let mut text = grouped_by_text(reasons.by_ref().take(if details { usize::MAX } else { 2 }));
         if let more @ 1.. = reasons.count() {
@@ -200,7 +200,7 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
         }
 
         let stuck = assessment.cells_of(&design.architecture);
-        let stuck = stuck.filter(|cell| cell.headline_phases.iter().any(is_repair));
+        let stuck = stuck.filter(|cell| cell.judged().rto_phases.iter().any(is_repair));
         let stuck = listed(stuck.map(|cell| &cell.disaster), "or");
         if !stuck.is_empty() {
             add(format!(
@@ -209,8 +209,8 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
         }
 
         let services = assessment.cells_of(&design.architecture).flat_map(|cell| {
-            let is_explained = !details && cell.rpo == Some(Figure::PERMANENT);
-            cell.services.values().filter(move |_| !is_explained).map(move |one| (cell, one))
+            let is_explained = !details && cell.rpo() == Some(Figure::PERMANENT);
+            cell.services().values().filter(move |_| !is_explained).map(move |one| (cell, one))
         });
         let waits = BTreeSet::from_iter(services.flat_map(|(cell, service)| {
             service.impact.waiting_for.iter().map(|what| (cell.disaster.as_str(), what.clone()))

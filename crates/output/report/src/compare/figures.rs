@@ -112,7 +112,8 @@ pub(super) fn needs_run_count(miss: &Miss) -> bool {
 /// Why the verdict is unknown although the runs have a figure: a limit of a model.
 pub(super) fn limit_of(miss: &Miss) -> Option<&str> {
     let has_figure = miss.value.is_some_and(|value| value.s.is_some());
-    miss.unknown_because.as_deref().filter(|_| has_figure && miss.verdict == TargetVerdict::Unknown)
+    let is_limited = has_figure && miss.verdict == TargetVerdict::Unknown;
+    miss.unknown_because.as_ref().filter(|_| is_limited).map(|limit| limit.reason.english.as_str())
 }
 
 fn miss(miss: &Miss) -> String {

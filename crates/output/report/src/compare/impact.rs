@@ -72,7 +72,7 @@ pub(super) fn render(
 
     let mut by_kind = NAMES.map(|_| Vec::new());
     for cell in cells {
-        for (name, service) in &cell.services {
+        for (name, service) in cell.services() {
             for (kind, finding) in findings(service).into_iter().enumerate() {
                 let Some((size, text)) = finding else { continue };
                 let (count, of) = (counts(&service.impact)[kind], runs(service));

@@ -7,7 +7,7 @@ use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
 use hadr_measure::service_level::ServiceLevel;
 use hadr_notes::{Note, NoteKind};
 use hadr_recovery::Figure;
-use hadr_recovery::basis::{Basis, basis_of};
+use hadr_recovery::basis::Basis;
 use hadr_text::{Phrase, phrase, plural};
 
 use super::figures::{figure, level};
@@ -21,7 +21,7 @@ pub fn of_assessment(assessment: &Assessment) -> Vec<Note> {
         Vec::from_iter([untested(assessment), reload(assessment)].into_iter().flatten());
     notes.push(volumes(assessment));
     for cell in &assessment.cells {
-        notes.extend(cell.detection_delay_s.map(|delay| {
+        notes.extend(cell.aftermath().detection_delay_s.map(|delay| {
             let time = Phrase::rounded(delay.0);
             let text = phrase!(
                 "the damage goes unnoticed for {time}, and the writes of that time must be \
@@ -81,9 +81,9 @@ fn volumes(Assessment { designs, cells, .. }: &Assessment) -> Note {
         ),
     };
     let mut phases =
-        cells.iter().flat_map(|cell| cell.headline_phases.iter().chain(&cell.rpo_phases));
+        cells.iter().flat_map(|cell| cell.judged().rto_phases.iter().chain(cell.rpo_phases()));
     let note = Note::new(NoteKind::Assumption, volumes);
-    note.affecting_answer(phases.any(|phase| basis_of(phase) == Basis::Computed))
+    note.affecting_answer(phases.any(|phase| phase.basis == Basis::Computed))
 }
 
 fn definitions(assessment: &Assessment) -> impl Iterator<Item = Phrase> {
@@ -135,7 +135,7 @@ fn measures(Assessment { targets, .. }: &Assessment) -> Phrase {
 
 fn uptime(assessment: &Assessment) -> Option<Phrase> {
     assessment.designs.iter().find_map(|design| design.headline.availability_ppm)?;
-    let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto).is_some());
+    let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto()).is_some());
     let count = BTreeSet::from_iter(rated.map(|cell| &cell.disaster)).len();
     let disasters = plural(count, "disaster");
     Some(phrase!(

@@ -37,7 +37,7 @@ pub fn rows(assessment: &Assessment) -> Vec<PlaneRow<'_>> {
     let mut found = BTreeSet::new();
     for (index, design) in assessment.designs.iter().enumerate() {
         let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
-        let services = cells.flat_map(|cell| cell.services.keys());
+        let services = cells.flat_map(|cell| cell.services().keys());
         found.extend(services.map(|service| (position(service), service, index)));
     }
     let systems = BTreeSet::from_iter(found.iter().filter_map(|((_, system), ..)| *system));

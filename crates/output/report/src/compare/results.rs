@@ -44,8 +44,8 @@ pub struct PageInputs {
     pub links: Vec<Vec<ReplicationLink>>,
     /// Each name and description.
     pub disasters: Vec<(String, String)>,
-    /// Why a verdict on one of the scenarios may be undecided.
-    pub limits: Vec<Phrase>,
+    /// Of the designs and the disasters.
+    pub descriptions: Vec<Phrase>,
     /// By cell, some runs with their timelines.
     pub timelines: Vec<Vec<Record>>,
     pub screened: Vec<Screened>,
@@ -76,7 +76,8 @@ impl CompareResults {
         let assessment = &self.assessment;
         let summary = &assessment.statistics;
         let hypothetical = Hypothetical::of_assessment(assessment);
-        let delays = assessment.cells.iter().map(|cell| Some(cell.detection_delay_s?.0));
+        let delays =
+            assessment.cells.iter().map(|cell| Some(cell.aftermath().detection_delay_s?.0));
         let labels = Labels {
             release,
             hypothetical: Some(&hypothetical),
@@ -85,6 +86,8 @@ impl CompareResults {
             parameters: None,
             detection_delays: &Vec::from_iter(delays),
         };
+        let phrases = assessment.phrases().chain(inputs.descriptions.iter().cloned());
+        let phrases = Vec::from_iter(phrases.chain(hadr_notes::harms::data_units()));
         let source = Source {
             manifest,
             commands: &self.commands,
@@ -93,7 +96,7 @@ impl CompareResults {
             designs: &inputs.designs,
             disasters: &inputs.disasters,
             notes: &self.notes,
-            limits: &inputs.limits,
+            phrases: &phrases,
         };
         let page = page::page(summary, &source, language, document.clone(), &inputs.links);
 

@@ -4,8 +4,8 @@ use hadr_core::engine::time::SimDuration;
 use hadr_notes::{Note, NoteKind, Notes};
 use hadr_plan::Disaster;
 use hadr_plan::design::REGION_KM;
-use hadr_plan::outcome::{ApplicationPlan, Outcome, PhaseKind, Plan, Risk, RiskKind};
-use hadr_recovery::basis::Basis;
+use hadr_plan::outcome::{ApplicationPlan, Outcome, Plan, Risk, RiskKind};
+use hadr_recovery::basis::{Basis, PhaseKind};
 use hadr_text::{Phrase, phrase};
 
 use super::risks::risk_subjects;
@@ -43,7 +43,9 @@ fn operator_note(plan: &Plan) -> Option<Phrase> {
         results.filter(|it| matches!(it.disaster, Disaster::SiteLoss | Disaster::RegionLoss));
     let work = failovers.map(|result| {
         let phases = result.rto.phases.iter();
-        let own = phases.filter(|it| it.basis == Basis::Assumed && it.kind == PhaseKind::Other);
+        // These have cautions of their own.
+        let has_caution = |kind: PhaseKind| kind.is_cleaning() || kind == PhaseKind::ScaleUp;
+        let own = phases.filter(|phase| phase.basis == Basis::Assumed && !has_caution(phase.kind));
         // A rebuilt site is an assumed time too, but no failover.
         let own = own.filter(|_| result.restore.is_none()).map(|phase| phase.s.0);
         own.fold(SimDuration::ZERO, SimDuration::saturating_add)

@@ -3,6 +3,7 @@
 use hadr_plan::design::{System, Systems};
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{ApplicationPlan, Outcome, Plan, Risk, RiskKind};
+use hadr_recovery::Seconds;
 
 use super::text::share_used_ppm;
 use super::wording::Wording;
@@ -31,7 +32,7 @@ impl Wording {
             plan.sites.iter().filter_map(|site| Some(site.link.as_ref()?.first_copy_s)).max()
         } else {
             let results = plan.applications.iter().flat_map(|application| &application.results);
-            results.map(|result| result.degraded_s).max()
+            results.map(|result| Seconds(result.figures.degraded)).max()
         };
         let longest = self.time(longest.unwrap_or_default());
         let assumptions = &outcome.assumptions;

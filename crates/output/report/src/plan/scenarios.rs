@@ -13,7 +13,7 @@ use crate::compare::figures::time;
 
 /// The command that repeats the application's confirmation, from the output folder.
 pub(super) fn compare_command(report: &Report<'_>, application: &ApplicationPlan) -> Vec<String> {
-    let runs = application.results.iter().map(|result| result.runs).max().unwrap_or(1);
+    let runs = application.results.iter().map(|result| result.figures.runs).max().unwrap_or(1);
     let file = quoted(&[scenario_path(&application.scenario)]);
     let seed = report.outcome.search.first_reported_seed;
     let mut lines = vec![format!("{} compare {file} --seed {seed} --runs {runs}", program())];

@@ -207,7 +207,10 @@ impl Screen<'_> {
         // A disaster without a limit gets fewer runs, which only have to show that the data stays.
         let results = || plan.applications.iter().flat_map(|it| &it.results);
         let limited = results().filter(|it| it.rto.target_s.or(it.rpo.target_s).is_some());
-        let runs = limited.map(|it| it.runs).min().or_else(|| results().map(|it| it.runs).min());
+        let runs = limited
+            .map(|result| result.figures.runs)
+            .min()
+            .or_else(|| results().map(|result| result.figures.runs).min());
         let doubt = Some(Ink::Doubt);
         match runs.map(|runs| runs.to_string()) {
             _ if outcome.unfinished == Some(Unfinished::Confirmation) => {

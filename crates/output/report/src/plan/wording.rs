@@ -1,7 +1,6 @@
 //! Composes a plan's sentences from the text catalogue, for the screen, the files and the page.
 
 use hadr_campaign::assessment::{ClassTargets, TargetVerdict};
-use hadr_integrations::chinese;
 use hadr_plan::design::Timeouts;
 use hadr_plan::estate::Measure;
 use hadr_plan::outcome::{
@@ -15,7 +14,6 @@ use serde::Serialize;
 
 use crate::compare::decision::grouped;
 use crate::compare::figures::{exact, time};
-use crate::compare::page::translations;
 use crate::format::group_by;
 use crate::format::labels::display_label;
 use crate::frame::texts::{self, variant_name};
@@ -443,15 +441,6 @@ impl Wording {
         self.list(traits, "comma")
     }
 
-    /// Why a result is unknown. A run keeps that only in English, so not all have a translation.
-    fn reason(self, english: &str) -> String {
-        match (self.language, chinese::constant(english).or_else(|| translations::find(english))) {
-            (Language::English, _) => english.to_owned(),
-            (_, Some(known)) => self.phrase(&known),
-            (_, None) => self.say("reason-in-english", &[]),
-        }
-    }
-
     /// Why the simulation did not pass a finalist.
     pub(super) fn miss(self, rejection: &Rejection) -> String {
         let under = |result: String| match rejection.disaster {
@@ -463,8 +452,8 @@ impl Wording {
         };
         let mut text = match (rejection.measure.zip(rejection.target_s), &rejection.unknown_because)
         {
-            (_, Some(reason)) if rejection.verdict == TargetVerdict::Unknown => {
-                let reason = self.reason(reason);
+            (_, Some(undecided)) if rejection.verdict == TargetVerdict::Unknown => {
+                let reason = self.phrase(&undecided.reason);
                 self.labelled(&under(self.say("result-unknown", &[])), &reason)
             }
             (None, _) => under(self.say("sites-diverge", &[])),

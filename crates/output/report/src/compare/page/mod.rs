@@ -1,7 +1,7 @@
 //! Renders a comparison as a self-contained HTML page in English and Chinese.
 
 mod data;
-pub(crate) mod translations;
+mod descriptions;
 
 use hadr_campaign::screen::Ranking;
 use hadr_campaign::summary::Summary;
@@ -12,6 +12,7 @@ use hadr_runner::Record;
 use hadr_text::{Language, Phrase};
 use serde_json::Value;
 
+pub use self::descriptions::description;
 use crate::frame::{self, Page};
 
 /// The plan's page also uses these styles and texts.
@@ -82,8 +83,9 @@ pub struct Source<'a> {
     /// The name and description of each disaster.
     pub disasters: &'a [(String, String)],
     pub notes: &'a Notes,
-    /// Why a verdict on one of the scenarios may be undecided.
-    pub limits: &'a [Phrase],
+    /// The descriptions, reasons and sources that the other fields and `summary.json` have only in
+    /// English.
+    pub phrases: &'a [Phrase],
 }
 
 /// Renders the HTML file. `document` is `summary.json`, and `links` has each design's replication.
@@ -100,8 +102,9 @@ pub fn page(
     for (index, links) in links.iter().enumerate() {
         data["designs"][index]["links"] = serde_json::json!(links);
     }
-    let phrases = source.limits.iter().cloned().chain(hadr_notes::harms::data_units());
-    data["chinese"] = translations::of(&data, phrases).into();
+    let phrases = source.phrases.iter();
+    data["chinese"] =
+        phrases.map(|phrase| (phrase.english.as_str(), phrase.chinese.as_str())).collect();
     PAGE.render("hadr", language, &data)
 }
 

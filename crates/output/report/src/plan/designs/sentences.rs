@@ -27,7 +27,7 @@ fn by_sentence<'a>(
 impl DesignTable<'_> {
     pub(super) fn run_counts(&self) -> impl Iterator<Item = usize> {
         let surveys = self.table.rows.iter().flat_map(|row| &row.survey);
-        surveys.flat_map(|survey| survey.results()).map(|result| result.runs)
+        surveys.flat_map(|survey| survey.results()).map(|result| result.figures.runs)
     }
 
     pub(super) fn headline(&self, wording: Wording) -> String {

@@ -75,7 +75,7 @@ fn result_row(
         target(&result.rto),
         rpo,
         target(&result.rpo),
-        diverges(result.split_brain_grade, wording),
+        diverges(result.figures.split_brain, wording),
         if has_target { wording.named("outcome.", result.verdict, &[]) } else { String::new() },
     ]
 }

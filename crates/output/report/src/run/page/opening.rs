@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use hadr_campaign::RtoLevel;
 use hadr_core::model::Registry;
 use hadr_faults::Kind;
 use hadr_runner::record::{FaultRecord, Phase, Record};
@@ -118,14 +119,14 @@ fn failure(fault: &FaultRecord, hit: &[&Lane], hosts: usize) -> String {
 pub(super) fn outcome(record: &Record, has_computed_phases: bool) -> String {
     let mut sentences = vec![answer::text(record, has_computed_phases)];
 
-    let services = record.at_service_level().services;
-    let slowest = services.iter().max_by_key(|service| service.measure.rto);
-    let phases = slowest.map(|service| summary::phase_totals(&service.phases)).unwrap_or_default();
+    let slowest = record.measurements(RtoLevel::Service).max_by_key(|service| service.measure.rto);
+    let phases =
+        slowest.as_ref().map(|service| summary::phase_totals(&service.phases)).unwrap_or_default();
     // A computed phase may be longer than any of these.
     let is_telling = 1 < phases.len() && !has_computed_phases;
     // The page's table has the steps until no request is slow, which can take longer.
-    let listed = record.services.iter().find(|it| slowest.is_some_and(|own| own.name == it.name));
-    let listed = listed.map(|service| summary::phase_totals(&service.phases)).unwrap_or_default();
+    let listed =
+        slowest.map(|measured| summary::phase_totals(&measured.service.phases)).unwrap_or_default();
     let is_listed = |phase: &Phase| {
         listed.iter().any(|it| it.name == phase.name && rounded(it.span) == rounded(phase.span))
     };

@@ -10,11 +10,12 @@ pub(super) mod summary;
 use std::collections::BTreeMap;
 
 use hadr_campaign::Grade;
+use hadr_campaign::RtoLevel;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_notes::Notes;
 use hadr_runner::record::{
-    Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
-    Weight,
+    Loss, MessageCountRow, Phase, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine,
+    Verdict, Weight,
 };
 use hadr_text::{hanging, plural, rounded};
 
@@ -64,7 +65,7 @@ pub fn run_with(
             measures(&mut page, service, paint);
         }
     } else {
-        slowest_recovery(&mut page, &record.at_service_level().services, paint);
+        slowest_recovery(&mut page, record, paint);
     }
     message_counts(&mut page, &record.census, paint);
     violation_causes(&mut page, record, options);
@@ -193,11 +194,15 @@ fn abbreviate_names(names: &str) -> String {
 }
 
 /// Writes the phases of the longest outage that ended.
-fn slowest_recovery(page: &mut String, services: &[ServiceRecord], paint: Paint) {
-    let recovered = services.iter().filter(|service| !service.phases.is_empty());
+fn slowest_recovery(page: &mut String, record: &Record, paint: Paint) {
+    let recovered =
+        record.measurements(RtoLevel::Service).filter(|service| !service.phases.is_empty());
     let Some(service) = recovered.max_by_key(|service| service.measure.rto.span()) else { return };
-    line(page, &format!("\n{} ({})", paint.with(Ink::Strong, "RTO by phase"), service.name));
-    phases(page, service, TextOptions { paint, details: false });
+    line(
+        page,
+        &format!("\n{} ({})", paint.with(Ink::Strong, "RTO by phase"), service.service.name),
+    );
+    phases(page, &service.phases, TextOptions { paint, details: false });
 }
 
 fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
@@ -261,7 +266,7 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     } else if service.has_unaudited_writes() {
         row("RPO", &paint.with(Ink::Doubt, harms::UNAUDITED));
     }
-    phases(page, service, TextOptions { paint, details: true });
+    phases(page, &service.phases, TextOptions { paint, details: true });
 }
 
 /// Describes the longer RTO, if any, that results from merging outages with no success between
@@ -314,11 +319,11 @@ pub(crate) fn loss_text(loss: &Loss) -> (Ink, String) {
 /// The number of largest parts shown per phase. The JSON lists all of them.
 const PARTS_MAX: usize = 2;
 
-fn phases(page: &mut String, service: &ServiceRecord, TextOptions { paint, details }: TextOptions) {
-    let total = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
+fn phases(page: &mut String, traced: &[Phase], TextOptions { paint, details }: TextOptions) {
+    let total = traced.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
     let is_large = |span: SimDuration| total.scaled(1, 100) <= span;
     let text = |span| if details { decimal::rounded(span) + " s" } else { rounded(span) };
-    let phases = if details { &service.phases } else { &summary::phase_totals(&service.phases) };
+    let phases = if details { traced } else { &summary::phase_totals(traced) };
     let phases = phases.iter().filter(|phase| details || is_large(phase.span));
     let widest = phases.clone().map(|phase| display_label(&phase.name).chars().count()).max();
     let (indent, parts_shown) = if details { ("    ", PARTS_MAX) } else { ("  ", 1) };

@@ -14,9 +14,6 @@ function translated(text, fallback = text) {
   return Object.hasOwn(data.chinese, text) ? data.chinese[text] : fallback;
 }
 
-/** Why a result is unknown or undecided. @param {string} reason */
-const reasonText = reason => translated(reason, say('reason-in-english'));
-
 /** @param {string} design */
 const isHypothetical = design =>
   assessment.designs.some(entry => entry.architecture === design && entry.hypothetical);

@@ -52,7 +52,7 @@ function designWarnings(design) {
   const unknown = cellsOfDesign(design.architecture).filter(unknownReason);
   if (unknown.length) {
     const names = unknown.map(cell => named('disaster.', cell.disaster)).join(say('comma'));
-    const reason = reasonText(String(unknownReason(unknown[0])));
+    const reason = translated(String(unknownReason(unknown[0])));
     lines.push(say('unknown-under', { names, reason }));
   }
   if (design.untested_services.length && areSet(currentTargets))

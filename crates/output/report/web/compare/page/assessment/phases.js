@@ -67,7 +67,7 @@ function cellBreakdown(index, service) {
   const cell = assessment.cells[index];
   const { resynchronisation_s: time, protected_again: exposure, detection_delay_s: delay } = cell;
   const reason = unknownReason(cell);
-  const unknown = reason && [say('figure.unknown'), say('colon'), reasonText(reason)];
+  const unknown = reason && [say('figure.unknown'), say('colon'), translated(reason)];
   return make('div', [
     make('table', breakdownRows(cell, service), 'numbers breakdown'),
     splitBrainLine(cell),

@@ -26,7 +26,7 @@ function describeMiss(miss) {
     ? `${measure.toUpperCase()} ${formatFigure(value)}`
     : translated(String(text), say('own-objectives'));
   if (verdict === 'unknown' && miss.unknown_because)
-    return say('miss-undecided-because', { subject, reason: reasonText(miss.unknown_because) });
+    return say('miss-undecided-because', { subject, reason: translated(miss.unknown_because) });
   if (verdict === 'unknown') return say('miss-undecided', { subject });
   if (lasts_whole_fault) return say('whole-fault');
   if (verdict !== 'missed') return subject + say('so-far');

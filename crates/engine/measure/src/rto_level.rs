@@ -1,9 +1,9 @@
 //! The two definitions of the RTO, and a value for each of them.
 
-use std::ops::Index;
+use std::ops::{Index, IndexMut};
 
 /// When a service counts as recovered.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RtoLevel {
     /// The service is up, although requests may be slow. The RTO is the sum of its interruptions.
     Service,
@@ -34,6 +34,15 @@ impl<T> Index<RtoLevel> for ByLevel<T> {
         match level {
             RtoLevel::Service => &self.service,
             RtoLevel::FullRecovery => &self.full_recovery,
+        }
+    }
+}
+
+impl<T> IndexMut<RtoLevel> for ByLevel<T> {
+    fn index_mut(&mut self, level: RtoLevel) -> &mut T {
+        match level {
+            RtoLevel::Service => &mut self.service,
+            RtoLevel::FullRecovery => &mut self.full_recovery,
         }
     }
 }

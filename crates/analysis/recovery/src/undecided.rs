@@ -3,20 +3,17 @@
 //! Targets, objectives and the verdict of a single run all read these marks, so every command
 //! leaves the same questions open.
 
-use hadr_measure::model_limit::{ModelLimit, Understated};
+use hadr_measure::undecided::{Affects, Undecided};
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::{Gap, Record};
 use hadr_scenario::Scenario;
-use hadr_text::Phrase;
 
 use crate::{RecoveryModel, measurement_limits};
 
 /// A limit that a scenario's settings and faults can meet.
 #[derive(Clone, Debug)]
 pub struct PossibleLimit {
-    pub limit: ModelLimit,
-    /// The limit's reason in both languages. A run keeps only the English one.
-    pub reason: Phrase,
+    pub limit: Undecided,
     /// Whether a run took the path to which the limit applies, such as a failover.
     pub is_met_by: fn(&Record) -> bool,
 }
@@ -32,16 +29,11 @@ impl RecoveryModel {
         }
     }
 
-    /// The reasons that the marks of a run can have, in both languages.
-    pub fn limit_reasons(&self) -> impl Iterator<Item = &Phrase> {
-        self.limits.iter().flat_map(|limits| limits.iter()).map(|possible| &possible.reason)
-    }
-
     pub fn mark_limits(&self, record: &mut Record) {
         let Some(limits) = &self.limits else { return };
         let met = limits.iter().filter(|possible| (possible.is_met_by)(record));
         let met = met.map(|possible| possible.limit.clone()).chain(measurement_limits::of(record));
-        record.evidence.model_limits = Vec::from_iter(met);
+        record.evidence.undecided = Vec::from_iter(met);
     }
 
     /// Also records the per-run objectives that the limits leave open. `of_estimate` is the limit
@@ -49,7 +41,7 @@ impl RecoveryModel {
     pub(crate) fn apply_limits(
         &self,
         record: &mut Record,
-        of_estimate: Option<ModelLimit>,
+        of_estimate: Option<Undecided>,
         objectives: &Objectives,
     ) {
         if self.limits.is_none() {
@@ -57,7 +49,7 @@ impl RecoveryModel {
         }
         let (_, open_before) = objectives.of_run(record);
         self.mark_limits(record);
-        record.evidence.model_limits.extend(of_estimate);
+        record.evidence.undecided.extend(of_estimate);
         let (_, mut open) = objectives.of_run(record);
         open.retain(|gap| !open_before.contains(gap));
         record.gaps.extend(open);
@@ -68,11 +60,12 @@ impl RecoveryModel {
 /// longer outage violates none.
 pub(crate) fn report_unchecked_properties(record: &mut Record) {
     let has_audit = record.services.iter().any(|service| service.measure.loss.is_some());
-    let losses = record.limits_on(Understated::Rpo).filter(|_| has_audit);
-    let limits = losses.chain(record.limits_on(Understated::SplitBrain));
-    for what in Vec::from_iter(limits.map(|limit| limit.reason.clone())) {
+    let losses = record.undecided_on(Affects::Rpo).filter(|_| has_audit);
+    let limits = losses.chain(record.undecided_on(Affects::SplitBrain));
+    for what in Vec::from_iter(limits.map(|limit| limit.reason.english.clone())) {
         // An objective may have given the same reason.
-        let is_given = |gap: &Gap| matches!(gap, Gap::Unseen { what: it } if it.ends_with(&what));
+        let is_given =
+            |gap: &Gap| matches!(gap, Gap::Unseen { what: given } if given.ends_with(&what));
         if !record.gaps.iter().any(is_given) {
             record.gaps.push(Gap::Unseen { what });
         }
