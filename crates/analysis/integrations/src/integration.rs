@@ -9,13 +9,13 @@ use hadr_import::Importer;
 use hadr_recovery::facts::Facts;
 use hadr_runner::pending::Rule;
 use hadr_runner::service_facts::{AuditedLog, Peers, ServiceFacts, WriteAudit};
-use hadr_scenario::Scenario;
 use hadr_scenario::backup::{BackupSystem, StandbyRole};
 use hadr_scenario::leader::Leader;
 use hadr_scenario::neutral_targets::MetadataStore;
 use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
 use hadr_scenario::reader::metastore_store::RowStore;
 use hadr_scenario::warm_up::{Activation, CopyInterval};
+use hadr_scenario::{NegativeValue, Scenario};
 use hadr_status::View;
 use hadr_status::delivery::CopyFinder;
 use hadr_text::Phrase;
@@ -91,6 +91,7 @@ pub struct Integration {
     pub(crate) row_store: Option<RowStore>,
     pub(crate) size_limits: &'static [SizeLimit],
     pub(crate) setting_limits: &'static [SettingLimit],
+    pub(crate) negative_values: &'static [NegativeValue],
     /// The periodic copies that the warm-up must cover.
     pub(crate) copy_intervals: &'static [CopyInterval],
     /// What lengthens the warm-up of a design that an operator must activate.
@@ -179,6 +180,7 @@ impl Integration {
             row_store: None,
             size_limits: &[],
             setting_limits: &[],
+            negative_values: &[],
             copy_intervals: &[],
             activation: &[],
             simplifications: &[],

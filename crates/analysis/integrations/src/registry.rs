@@ -23,6 +23,7 @@ fn scenario_facts() -> FactTables {
         .with(INTEGRATIONS.iter().filter_map(|system| system.row_store))
         .with(rows(|system| system.size_limits).copied())
         .with(rows(|system| system.setting_limits).copied())
+        .with(rows(|system| system.negative_values).copied())
         .with(rows(|system| system.copy_intervals).copied())
         .with(rows(|system| system.activation).copied())
 }

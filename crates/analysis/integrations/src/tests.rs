@@ -183,8 +183,11 @@ fn scenario_facts_name_registered_things() {
     for limit in rows(|system| system.size_limits) {
         assert!(registry.sizes().any(|size| size.name == limit.size), "{}", limit.size);
     }
-    for copy in rows(|system| system.copy_intervals) {
+
+    let intervals = rows(|system| system.copy_intervals).map(|copy| copy.key);
+    for name in intervals.chain(rows(|system| system.negative_values).map(|negative| negative.key))
+    {
         let mut keys = registry.sections().flat_map(|section| section.keys);
-        assert!(keys.any(|key| key.name() == copy.key), "{}", copy.key);
+        assert!(keys.any(|key| key.name() == name), "{name}");
     }
 }

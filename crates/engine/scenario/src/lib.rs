@@ -33,7 +33,8 @@ pub use reader::read::{Document, Loaded, load};
 pub use reader::request::{Reading, Request};
 pub use reader::runbook::{RunbookList, client_restart_time, fuzzed_runbook};
 pub use reader::upstream_values::{
-    NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent, upstream_integer,
+    NEVER, NegativeValue, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+    upstream_integer,
 };
 pub use syntax::diagnostic::Diagnostic;
 pub use syntax::overrides::Override;

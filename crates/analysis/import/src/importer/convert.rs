@@ -15,7 +15,8 @@ use hadr_scenario::syntax::plain_text::is_plain;
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::vocabulary::Vocabulary;
 use hadr_scenario::{
-    NEVER, negative_equivalent, normalize_hive_duration, upstream_equivalent, upstream_integer,
+    NEVER, NegativeValue, negative_equivalent, normalize_hive_duration, upstream_equivalent,
+    upstream_integer,
 };
 
 use super::cluster::Cluster;
@@ -339,10 +340,11 @@ impl Converter<'_> {
 
     /// The equivalent of a negative value, where upstream defines one.
     fn replace_negative(&mut self, key: &dyn Key, set: &ResolvedProperty) -> Option<String> {
-        let (name, (value, meaning)) = (key.name(), negative_equivalent(key, &set.value)?);
-        self.notes
-            .push((set.place, format!("{name} is negative, so {meaning}; imported as {value}")));
-        Some(value.to_string())
+        let NegativeValue { key: name, equivalent, effect } =
+            negative_equivalent(key, &set.value, &self.vocabulary.facts)?;
+        let note = format!("{name} is negative, so {effect}; imported as {equivalent}");
+        self.notes.push((set.place, note));
+        Some(equivalent.to_string())
     }
 
     /// Notes that custom fencing methods are assumed to succeed, since their behaviour is unknown.
@@ -496,7 +498,7 @@ impl Converter<'_> {
             self.notes.push((place, note));
             return Ok(None);
         }
-        let equivalent = upstream_equivalent(section.family, key, value);
+        let equivalent = upstream_equivalent(section.family, key, value, &self.vocabulary.facts);
         if let Some(equivalent) = equivalent.filter(|_| key.upstream_takes(value)) {
             self.notes.push((place, format!("{name} is imported as {equivalent}")));
             return Ok(Some(equivalent));

@@ -13,6 +13,7 @@ use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::layout::streams::Mirroring;
 use hadr_recovery::stores::{Finder, Group, HDFS, Store};
 use hadr_runner::service_facts::WriteAudit;
+use hadr_scenario::NegativeValue;
 use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
@@ -106,8 +107,15 @@ pub(crate) const INTEGRATION: Integration = Integration {
         master: "hbase-master",
         title: "HBase",
     }),
+    negative_values: NEGATIVE_VALUES,
     ..Integration::of(hadr_hbase::system::SYSTEM, COVERAGE)
 };
+
+/// See `ChoreService`.
+const NEGATIVE_VALUES: &[NegativeValue] = &[
+    NegativeValue::new("hbase.balancer.period", 0, "the balancer never runs"),
+    NegativeValue::new("hbase.master.cleaner.interval", 0, "old WAL files are never removed"),
+];
 
 const FACTS: Facts = Facts {
     services: &[Services::new("hbase", |finder, _, group| vec![recovery_store(finder, group)])

@@ -22,13 +22,13 @@ use hadr_hdfs::router::options::has_local_store;
 use hadr_recovery::facts::{Facts, Services};
 use hadr_recovery::forced_start::ForcedCommand;
 use hadr_recovery::stores::{Finder, Group, Store};
-use hadr_scenario::Scenario;
 use hadr_scenario::backup::{BackupSystem, StandbyRole};
 use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::neutral_targets::MetadataStore;
 use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
 use hadr_scenario::warm_up::{Activation, CopyInterval};
+use hadr_scenario::{NEVER, NegativeValue, Scenario};
 use hadr_status::{Access, View};
 use hadr_text::{Phrase, StaticPhrase, phrase};
 use petgraph::graph::NodeIndex;
@@ -212,8 +212,43 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Activation::Command("haadmin-transition-to-active"),
         Activation::WaitingRole("router"),
     ],
+    negative_values: NEGATIVE_VALUES,
     ..Integration::of(hadr_hdfs::system::SYSTEM, COVERAGE)
 };
+
+/// See `EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider` and
+/// `ipc.Server.ConnectionManager.isFull`.
+const NEGATIVE_VALUES: &[NegativeValue] = &[
+    NegativeValue::new(
+        "dfs.client.failover.observer.auto-msync-period",
+        NEVER,
+        "clients call msync once",
+    ),
+    NegativeValue::new(
+        "dfs.client.failover.observer.probe.retry.period",
+        0,
+        "clients probe for an observer on every read",
+    ),
+    NegativeValue::new(
+        "dfs.ha.log-roll.period",
+        NEVER,
+        "the standby never triggers an edit log roll",
+    ),
+    NegativeValue::new("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
+    NegativeValue::new("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
+    NegativeValue::new("ipc.server.max.connections", 0, "connections are unlimited"),
+    NegativeValue::new(
+        "dfs.federation.router.observer.state.id.refresh.period",
+        NEVER,
+        "routers never refresh it",
+    ),
+    NegativeValue::new(
+        "dfs.federation.router.store.membership.expiration",
+        0,
+        "registrations never expire",
+    ),
+    NegativeValue::new("dfs.federation.router.health.monitor.timeout", 0, "polls have no timeout"),
+];
 
 const FACTS: Facts = Facts {
     services: &[Services::new("hdfs", recovery_stores)

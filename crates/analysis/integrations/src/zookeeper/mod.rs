@@ -11,6 +11,7 @@ mod simplifications;
 use hadr_core::history::{EventName, Role};
 use hadr_core::model::Placed;
 use hadr_recovery::facts::{Facts, Services};
+use hadr_scenario::NegativeValue;
 use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::leader::Leader;
 use hadr_scenario::reader::limits::SizeLimit;
@@ -91,8 +92,16 @@ pub(crate) const INTEGRATION: Integration = Integration {
     backups: &[(80, BackupSystem { name: "zookeeper", roles: &["zookeeper"] })],
     leaders: &[Leader { service_prefix: "zk-", selector: "zk-leader" }],
     size_limits: &[SizeLimit { size: "zk-commit-log", max: 1_000_000_000 }],
+    negative_values: NEGATIVE_VALUES,
     ..Integration::of(hadr_zookeeper::system::SYSTEM, COVERAGE)
 };
+
+/// See `DatadirCleanupManager`.
+const NEGATIVE_VALUES: &[NegativeValue] = &[
+    NegativeValue::new("maxCnxns", 0, "connections are unlimited"),
+    NegativeValue::new("autopurge.purgeInterval", 0, "nothing is purged"),
+    NegativeValue::new("autopurge.snapRetainCount", 3, "the minimum applies"),
+];
 
 const FACTS: Facts = Facts {
     services: &[Services::new("zk", |finder, _, group| vec![finder.alone("zookeeper", group)])],

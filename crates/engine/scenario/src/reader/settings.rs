@@ -171,7 +171,10 @@ impl Reader<'_> {
                 || *name != found.name && table.get(&found.name).is_some();
             let value = match self.check(found.key, &text) {
                 Ok(()) => Ok(text.clone()),
-                Err(reason) => upstream_equivalent(family, found.key, &text).ok_or(reason),
+                Err(reason) => {
+                    upstream_equivalent(family, found.key, &text, &self.vocabulary.facts)
+                        .ok_or(reason)
+                }
             };
             let rejected = match value {
                 Ok(_) if is_repeated => {

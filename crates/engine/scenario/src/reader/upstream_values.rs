@@ -3,42 +3,35 @@
 //! The importer and the scenario reader share these rules.
 
 use hadr_core::engine::config::Key;
+use hadr_core::model::FactTables;
 
 /// The largest value of a duration option, in that option's unit.
 pub const NEVER: u64 = u32::MAX as u64;
 
-/// Keys that upstream allows to be negative, as (key, equivalent value, effect). See
-/// `EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider`,
-/// `ipc.Server.ConnectionManager.isFull`, `DatadirCleanupManager` and HBase's `ChoreService`.
-const NEGATIVE: &[(&str, u64, &str)] = &[
-    ("dfs.client.failover.observer.auto-msync-period", NEVER, "clients call msync once"),
-    (
-        "dfs.client.failover.observer.probe.retry.period",
-        0,
-        "clients probe for an observer on every read",
-    ),
-    ("dfs.ha.log-roll.period", NEVER, "the standby never triggers an edit log roll"),
-    ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
-    ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
-    ("ipc.server.max.connections", 0, "connections are unlimited"),
-    ("dfs.federation.router.observer.state.id.refresh.period", NEVER, "routers never refresh it"),
-    ("dfs.federation.router.store.membership.expiration", 0, "registrations never expire"),
-    ("dfs.federation.router.health.monitor.timeout", 0, "polls have no timeout"),
-    ("hbase.balancer.period", 0, "the balancer never runs"),
-    ("hbase.master.cleaner.interval", 0, "old WAL files are never removed"),
-    ("maxCnxns", 0, "connections are unlimited"),
-    ("autopurge.purgeInterval", 0, "nothing is purged"),
-    ("autopurge.snapRetainCount", 3, "the minimum applies"),
-];
+/// A key that upstream allows to be negative.
+#[derive(Clone, Copy, Debug)]
+pub struct NegativeValue {
+    pub key: &'static str,
+    /// The value that has the same effect in the model.
+    pub equivalent: u64,
+    /// That effect, as a clause.
+    pub effect: &'static str,
+}
+
+impl NegativeValue {
+    pub const fn new(key: &'static str, equivalent: u64, effect: &'static str) -> NegativeValue {
+        NegativeValue { key, equivalent, effect }
+    }
+}
 
 /// The only modelled key whose default unit is days.
 const IN_DAYS: &str = "metastore.repl.event.db.listener.timetolive";
 
-/// The equivalent of a negative value and its effect, where upstream defines one.
-pub fn negative_equivalent(key: &dyn Key, text: &str) -> Option<(u64, &'static str)> {
-    let &(_, value, effect) = NEGATIVE.iter().find(|row| row.0 == key.name())?;
+/// What `text` means for `key`, if it is a negative value that upstream defines.
+pub fn negative_equivalent(key: &dyn Key, text: &str, facts: &FactTables) -> Option<NegativeValue> {
+    let negative = facts.rows::<NegativeValue>().iter().find(|row| row.key == key.name())?;
     key.check(text.trim().strip_prefix('-')?).ok()?;
-    Some((value, effect))
+    Some(*negative)
 }
 
 /// Converts a Hive duration to Hadoop's syntax, which has fewer unit spellings
@@ -82,10 +75,15 @@ pub fn upstream_integer(family: &str, text: &str) -> Option<u64> {
 }
 
 /// A valid value with the same effect as `text`, which `key` rejects.
-pub fn upstream_equivalent(family: &str, key: &dyn Key, text: &str) -> Option<String> {
+pub fn upstream_equivalent(
+    family: &str,
+    key: &dyn Key,
+    text: &str,
+    facts: &FactTables,
+) -> Option<String> {
     let is_endless = text.trim().parse().is_ok_and(|number: u64| NEVER < number);
-    let value = match negative_equivalent(key, text) {
-        Some((value, _)) => value.to_string(),
+    let value = match negative_equivalent(key, text, facts) {
+        Some(negative) => negative.equivalent.to_string(),
         None if !key.is_span() => upstream_integer(family, text.trim())?.to_string(),
         None if is_endless => NEVER.to_string(),
         None if family == "hive" => normalize_hive_duration(key.name(), text),
