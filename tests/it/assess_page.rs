@@ -1,6 +1,5 @@
 //! The page of `hadr assess`, in both languages.
 
-use hadr_integrations::chinese;
 use hadr_integrations::tuning::tunings;
 use serde_json::Value;
 
@@ -11,8 +10,6 @@ use crate::page_checks::{Tab, assert_none, english, keyboard_faults, phone_fault
 use crate::tidy::files;
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data");
-const CONSTANTS: &str =
-    include_str!("../../crates/analysis/integrations/src/chinese/constants.toml");
 
 /// Returns the page and the JSON.
 fn page(arguments: &str, language: &str, status: i32) -> (String, Value) {
@@ -146,30 +143,21 @@ fn names_and_advice_of_every_system_have_a_chinese_form() {
     let orders = hadr_integrations::rows(|system| system.restarts).map(|daemons| daemons.order);
     let limits =
         hadr_integrations::ranked(|system| system.limits).copied().flatten().map(|it| it.1);
-    let sources = files(&["crates/analysis"], "rs");
-    let gaps = sources.iter().flat_map(|source| source.text.split(".because(\"").skip(1));
-    let gaps = gaps.filter_map(|rest| rest.split('"').next());
     let mut lacking = Vec::from_iter(failures.chain(advice).chain(orders).chain(limits));
-    lacking.extend(gaps);
-    lacking.retain(|text| chinese::constant(text).is_none());
-    assert!(lacking.is_empty(), "add these to chinese/constants.toml: {lacking:#?}");
+    assert!(100 < lacking.len());
+    lacking.retain(|text| text.chinese.is_ascii());
+    assert!(lacking.is_empty(), "{lacking:#?}");
 }
 
-/// The catalogue is keyed by the English text, so a reworded text would silently lose its entry.
+/// A sentence that is the same in both languages would stay English on a Chinese page.
 #[test]
-fn every_constant_is_still_in_the_sources() {
-    let mut code = String::new();
-    for source in files(&["crates/analysis"], "rs") {
-        code.extend(source.text.split("\\\n").map(str::trim_start));
-    }
-    let constants: toml::Table = CONSTANTS.parse().unwrap();
-    // These are composed of a fixed part and a kind of place or a limit's remedy.
-    let is_composed = |text: &str| {
-        text.contains("; to settle this, ")
-            || text.ends_with(" failures")
-            || text.ends_with(" loss")
-    };
-    let unused = constants.keys().filter(|text| !is_composed(text) && !code.contains(*text));
-    let unused = Vec::from_iter(unused);
-    assert!(unused.is_empty(), "{unused:#?}");
+fn only_names_are_the_same_in_both_languages() {
+    let sources = files(&["crates/analysis", "crates/output"], "rs");
+    let calls = sources.iter().flat_map(|source| source.text.split("Phrase::verbatim(").skip(1));
+    let literals = calls.filter_map(|call| call.trim_start().strip_prefix('"')?.split('"').next());
+    let mut literals = Vec::from_iter(literals);
+    assert!(!literals.is_empty());
+    literals
+        .retain(|text| text.split(' ').skip(1).any(|word| word.starts_with(char::is_lowercase)));
+    assert!(literals.is_empty(), "{literals:#?}");
 }

@@ -20,8 +20,8 @@ pub(super) fn run(files: &Files, command: &str) -> (i32, String) {
 
 pub(super) fn unassessed(files: &Files) -> Vec<(String, Bearing)> {
     let coverage = read(files).inspection.source.coverage();
-    assert!(coverage.unassessed.iter().all(|it| !it.reason.is_empty()));
-    coverage.unassessed.into_iter().map(|it| (it.name, it.bearing)).collect()
+    assert!(coverage.unassessed.iter().all(|it| !it.reason.english.is_empty()));
+    coverage.unassessed.into_iter().map(|it| (it.name.english, it.bearing)).collect()
 }
 
 fn cluster_with(from: &str, to: &str) -> Files {

@@ -55,7 +55,7 @@ fn restarts(files: &Files) -> bool {
 /// The names of the inputs that keep `check` from passing.
 fn undecided(files: &Files) -> Vec<String> {
     let coverage = read(files).inspection.source.coverage();
-    coverage.undecided(Bearing::Findings).map(|it| it.name.clone()).collect()
+    coverage.undecided(Bearing::Findings).map(|it| it.name.to_string()).collect()
 }
 
 #[test]

@@ -126,7 +126,10 @@ fn services_are_matched_to_hosts_by_name() {
     let files = fixture("own-image");
     let compose = text(&files, "compose.yaml") + "  web:\n    image: nginx\n";
     let coverage = read(&with(&files, &[("compose.yaml", &compose)])).inspection.source.coverage();
-    assert_eq!(Vec::from_iter(coverage.unassessed.iter().map(|it| &it.name)), ["service web"]);
+    assert_eq!(
+        Vec::from_iter(coverage.unassessed.iter().map(|it| &it.name.english)),
+        ["service web"]
+    );
 }
 
 #[test]

@@ -20,7 +20,12 @@ fn brokers(line: &str) -> Files {
 
 fn skip_reason(files: &Files, name: &str) -> String {
     let skipped = read(files).inspection.source.import.unwrap().skipped;
-    skipped.into_iter().find(|file| file.path.ends_with(name)).expect("a skipped file").reason
+    skipped
+        .into_iter()
+        .find(|file| file.path.ends_with(name))
+        .expect("a skipped file")
+        .reason
+        .english
 }
 
 #[test]

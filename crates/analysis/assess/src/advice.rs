@@ -12,7 +12,7 @@ use hadr_check::{CheckReport, Severity};
 use hadr_integrations::graph::Impact;
 use hadr_integrations::sole_servers;
 use hadr_recovery::{FigureKind, Seconds};
-use hadr_text::Phrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use super::causes::{MissingSpare, causes, missing_spare};
 use super::changes::{Change, candidates, without_overridden};
@@ -33,7 +33,8 @@ use super::trades::{by_effect, new_cost, new_harm, new_risk, under};
 use crate::Error;
 
 const SEARCH_RUNS: u64 = 4;
-const INVALID: &str = "the changed files could not be imported";
+const INVALID: StaticPhrase =
+    StaticPhrase::new("the changed files could not be imported", "修改后的文件无法导入");
 
 #[derive(Default)]
 pub struct Advice {
@@ -61,7 +62,7 @@ pub struct Advice {
     /// The changes that were left out, because of what they make less safe.
     pub withheld: Vec<(Change, Phrase)>,
     /// Why the result of the search is not suggested.
-    pub rejected: Option<&'static str>,
+    pub rejected: Option<StaticPhrase>,
 }
 
 /// The unconfirmed result of the search.
@@ -245,10 +246,16 @@ impl Search<'_> {
             let is_tuned = changes.iter().any(|change| change.fixes.is_none());
             let has_gain = before.iter().zip(&after).any(|(old, new)| self.is_worse(old, new));
             if let Some((at, reference)) = self.harm_of_tuning(&changes, before, &after)? {
-                advice.rejected = Some("it made a failure less safe in a simulation");
+                advice.rejected = Some(StaticPhrase::new(
+                    "it made a failure less safe in a simulation",
+                    "它在仿真中使某种故障更不安全",
+                ));
                 changes = self.harmless(changes, at, &reference, &mut advice.withheld)?;
             } else if is_tuned && !has_gain {
-                advice.rejected = Some("further simulations did not confirm its gain");
+                advice.rejected = Some(StaticPhrase::new(
+                    "further simulations did not confirm its gain",
+                    "进一步的仿真未能证实其收益",
+                ));
                 changes.retain(|change| change.fixes.is_some());
             } else {
                 // A removed change may have prevented the finding that another one adds.
@@ -260,7 +267,7 @@ impl Search<'_> {
                     advice.rejected = None;
                     return Ok(Some(revision));
                 }
-                advice.rejected = Some("it adds a risk");
+                advice.rejected = Some(StaticPhrase::new("it adds a risk", "它会带来新的风险"));
             }
         }
         Ok(None)
@@ -326,7 +333,7 @@ impl Search<'_> {
             let seeds = self.simulator.seeds.clone();
             let after = self.measure("checking side effects", &trial, &[at], seeds)?;
             match self.veto(reference, &after[0]) {
-                Some(harm) => withheld.push((change, under(&harm, [&*self.failures[at].name]))),
+                Some(harm) => withheld.push((change, under(&harm, [&self.failures[at].name]))),
                 None => kept = trial,
             }
         }
@@ -372,9 +379,7 @@ impl Search<'_> {
         let failures = Vec::from_iter(of.iter().map(|at| self.failures[*at]));
         match Revision::of(self.cluster, changes) {
             Some(revision) => self.simulator.measure(step, &revision.subject, &failures, seeds),
-            None => {
-                Ok(vec![Outcome::unmeasured(hadr_integrations::chinese::name(INVALID)); of.len()])
-            }
+            None => Ok(vec![Outcome::unmeasured(INVALID); of.len()]),
         }
     }
 

@@ -8,6 +8,7 @@ use hadr_integrations::causes::Harm::{self, Any, Loss, Outage};
 use hadr_integrations::graph::role_label;
 use hadr_integrations::procedures::adding_spares;
 use hadr_recovery::FailureClass;
+use hadr_text::StaticPhrase;
 
 use super::failures::StandardFailure;
 use super::outcome::Outcome;
@@ -55,7 +56,7 @@ pub(crate) fn causes(
 pub struct MissingSpare {
     pub host: String,
     /// The labels of the roles.
-    pub roles: Vec<&'static str>,
+    pub roles: Vec<StaticPhrase>,
     pub procedures: Vec<&'static Procedure>,
 }
 

@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 
 use hadr_check::{CheckReport, Design, Origin, Procedure};
 use hadr_core::engine::config::parse_duration;
-use hadr_integrations::chinese;
 use hadr_integrations::config_files::{ConfigFile, KeyOrigin};
 use hadr_integrations::tuning::{Pause, Tuning, tunings};
 use hadr_scenario::Override;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
-use hadr_text::Phrase;
+use hadr_text::{Phrase, StaticPhrase};
 use serde::{Serialize, Serializer};
 
 use super::fixes::fix;
@@ -48,7 +47,7 @@ fn as_arguments<S: Serializer>(sets: &[Override], to: S) -> Result<S::Ok, S::Err
 pub struct Change {
     pub edits: Vec<Edit>,
     pub effect: Phrase,
-    pub caution: Option<&'static str>,
+    pub caution: Option<StaticPhrase>,
     /// The ID of the finding that it fixes, if that is critical or explains one of the worst
     /// failures. Such a change is kept whatever its RTO.
     pub fixes: Option<&'static str>,
@@ -120,7 +119,7 @@ fn tuned(design: &Design<'_>, tuning: &Tuning, is_tight: bool) -> Option<Change>
         }
     }
     let Tuning { role, effect, caution, pauses, .. } = *tuning;
-    let (effect, caution, role) = (chinese::name(effect), Some(caution), Some(role));
+    let (effect, caution, role) = (effect.into(), Some(caution), Some(role));
     (!edits.is_empty()).then_some(Change {
         edits,
         effect,

@@ -2,7 +2,7 @@
 
 use hadr_check::Finding;
 use hadr_import::{Operation, PathImport, Spelling, spell};
-use hadr_text::{Phrase, phrase};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use super::changes::Edit;
 
@@ -22,14 +22,20 @@ pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
     for finding in findings.iter_mut().filter(|_| has_containers) {
         // Another directory would be just as temporary, and the daemon may not be able to write it.
         if finding.rule.id.ends_with("/temporary-directory") {
-            finding.instead = "Mount a volume at this directory.\n\
-                               (Stop the container and copy its files to the volume first.)"
-                .to_string();
+            finding.instead.clear();
+            finding.add_to_fix(StaticPhrase::new(
+                "Mount a volume at this directory.\n\
+                 (Stop the container and copy its files to the volume first.)",
+                "在容器中，应改为在该目录挂载卷：先停止容器，并把文件复制到卷中。",
+            ));
         } else if finding.instead.starts_with(METHODS)
             && !can_set(import, "hdfs-site.xml", METHODS, "first\nsecond")
         {
-            finding.instead += "\n(A variable holds only one method. For several, mount a complete \
-                                hdfs-site.xml in place of its variables.)";
+            finding.add_to_fix(StaticPhrase::new(
+                "(A variable holds only one method. For several, mount a complete hdfs-site.xml in \
+                 place of its variables.)",
+                "一个环境变量只能容纳一种方法。若需多种，请挂载完整的 hdfs-site.xml 来代替这些变量。",
+            ));
         }
     }
 }

@@ -10,6 +10,7 @@ use hadr_core::model::Registry;
 use hadr_import::inventory::Variation;
 use hadr_integrations::check;
 use hadr_integrations::graph::Impact;
+use hadr_text::{Phrase, StaticPhrase};
 use serde::Serialize;
 
 use crate::cluster::Cluster;
@@ -25,9 +26,9 @@ use crate::{Error, all_hold};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Doubt {
     /// Why hadr had to guess.
-    pub reason: &'static str,
+    pub reason: StaticPhrase,
     /// The other value, such as `etcd = 1`.
-    pub case: String,
+    pub case: Phrase,
     pub difference: Difference,
     pub remedy: Remedy,
 }
@@ -48,18 +49,18 @@ pub enum Difference {
         title: &'static str,
     },
     SinglePoint {
-        services: Vec<String>,
+        services: Vec<Phrase>,
     },
     NeedsOperator {
-        failure: String,
+        failure: Phrase,
     },
     /// The failure is not shown to meet the targets.
     Misses {
-        failure: String,
+        failure: Phrase,
     },
     /// The failure misses the targets in a case that the files state, which settles the answer.
     CertainMiss {
-        failure: String,
+        failure: Phrase,
     },
     /// The settings of a file that was not passed can miss any target.
     MayMiss,
@@ -76,7 +77,7 @@ pub enum Remedy {
     /// A line to complete and add to the inventory file.
     Line(String),
     /// A file or an option to pass too.
-    File(&'static str),
+    File(StaticPhrase),
 }
 
 /// The guesses that hide a critical finding, for `hadr check`. It judges the servers that the files
@@ -102,8 +103,11 @@ fn of_client_files(Inspection { source, scenario, .. }: &Inspection) -> Option<D
     let mut written = findings.iter().filter(|finding| finding.wrote.is_some());
     let rule = written.find(|finding| finding.rule.severity == Severity::Critical)?.rule;
     Some(Doubt {
-        reason: "files without shared edits are taken for a client's",
-        case: "the same settings on the servers".to_string(),
+        reason: StaticPhrase::new(
+            "files without shared edits are taken for a client's",
+            "没有共享编辑日志配置的文件被当作客户端的文件",
+        ),
+        case: Phrase::new("the same settings on the servers", "服务器也使用这些配置"),
         difference: Difference::Critical { rule: rule.id, title: rule.title },
         remedy: Remedy::File(guessed::NAMENODE_FILE),
     })
@@ -113,13 +117,19 @@ fn of_missing_files(cluster: &Cluster<'_>) -> Vec<Doubt> {
     let Some(import) = &cluster.inspection.source.import else { return Vec::new() };
     // Unrelated servers have no replica to promote, so their recovery takes longer.
     let replica = cluster.inspection.assumes_replication().then_some(MissingFile {
-        reason: "no file shows that the databases replicate one primary",
-        file: "a replica's my.cnf with read_only or relay_log",
+        reason: StaticPhrase::new(
+            "no file shows that the databases replicate one primary",
+            "没有文件表明各数据库复制同一个主库",
+        ),
+        file: StaticPhrase::new(
+            "a replica's my.cnf with read_only or relay_log",
+            "含有 read_only 或 relay_log 的副本 my.cnf",
+        ),
     });
     let missing = missing_files::find(&cluster.design(), import).into_iter().chain(replica);
     Vec::from_iter(missing.map(|MissingFile { reason, file }| Doubt {
         reason,
-        case: "other settings than those assumed".to_string(),
+        case: Phrase::new("other settings than those assumed", "实际配置与假设不同"),
         difference: Difference::MayMiss,
         remedy: Remedy::File(file),
     }))

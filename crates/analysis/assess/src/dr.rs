@@ -17,23 +17,56 @@ use hadr_recovery::{FailureClass, RecoveryModel};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Request, Scenario};
-use hadr_text::phrase;
+use hadr_text::{StaticPhrase, phrase};
 use serde::Serialize;
 
 use super::cluster::{Cluster, count};
 use super::simulator::Simulator;
 use crate::{Error, cluster_settings};
 
-const DESIGNS: [(&str, &str); 6] = [
-    ("single-site-ha", "One data centre with HA for every component, and no copy elsewhere."),
-    ("cold-standby", "Backups in remote object storage, restored onto new servers."),
-    ("warm-standby", "A remote standby cluster with periodic copies and manual failover."),
-    ("active-active", "Two clusters that copy to each other, with automatic failover."),
+const DESIGNS: [(&str, StaticPhrase); 6] = [
+    (
+        "single-site-ha",
+        StaticPhrase::new(
+            "One data centre with HA for every component, and no copy elsewhere.",
+            "一个数据中心，每个组件都有高可用，别处没有副本。",
+        ),
+    ),
+    (
+        "cold-standby",
+        StaticPhrase::new(
+            "Backups in remote object storage, restored onto new servers.",
+            "备份存放在异地对象存储，灾难后恢复到新服务器。",
+        ),
+    ),
+    (
+        "warm-standby",
+        StaticPhrase::new(
+            "A remote standby cluster with periodic copies and manual failover.",
+            "异地备用集群，定期复制，人工切换。",
+        ),
+    ),
+    (
+        "active-active",
+        StaticPhrase::new(
+            "Two clusters that copy to each other, with automatic failover.",
+            "两个集群相互复制，自动切换。",
+        ),
+    ),
     (
         "metro-active-active-remote-warm",
-        "One cluster in two centres of a city with a witness, and a remote warm standby.",
+        StaticPhrase::new(
+            "One cluster in two centres of a city with a witness, and a remote warm standby.",
+            "一个集群跨同城两个中心并设仲裁站点，另有异地温备。",
+        ),
     ),
-    ("three-city-five-centre", "One cluster that stores each write in two of three cities."),
+    (
+        "three-city-five-centre",
+        StaticPhrase::new(
+            "One cluster that stores each write in two of three cities.",
+            "一个集群，每次写入都保存到三个城市中的两个。",
+        ),
+    ),
 ];
 const COLD_BACKUP: BackupSchedule = BackupSchedule {
     site: "remote",
@@ -71,7 +104,7 @@ pub struct DrStudy {
     pub cluster_settings: BTreeSet<String>,
     /// The keys that the designs set in addition.
     pub design_settings: BTreeSet<String>,
-    pub descriptions: BTreeMap<String, String>,
+    pub descriptions: BTreeMap<String, StaticPhrase>,
     /// The cluster's systems that the designs lack.
     pub untested: Vec<String>,
     pub assessment: Assessment,
@@ -212,7 +245,7 @@ pub(crate) fn study(
         runs: seeds.end - seeds.start,
         design_settings: added.cloned().collect(),
         cluster_settings,
-        descriptions: DESIGNS.map(|(name, about)| (name.to_owned(), about.to_owned())).into(),
+        descriptions: DESIGNS.map(|(name, about)| (name.to_owned(), about)).into(),
         untested,
         assessment,
         notes,

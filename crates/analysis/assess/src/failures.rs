@@ -9,8 +9,9 @@ use hadr_faults::Group;
 use hadr_import::Coverage;
 use hadr_integrations::LIVENESS_TIMEOUT;
 use hadr_integrations::failures::{Action, Failure, HANG, HOST, Victim};
-use hadr_integrations::graph::{Impact, Kind};
+use hadr_integrations::graph::{Impact, Kind, NODE};
 use hadr_scenario::{Disaster, Document, FileReader, Request, Scenario, Vocabulary};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 use toml_edit::DocumentMut;
 
 use super::cluster::count;
@@ -23,8 +24,10 @@ const RESTART_MAX_S: u64 = 15 * 60;
 
 #[derive(Clone)]
 pub struct StandardFailure {
-    pub name: String,
+    pub name: Phrase,
     pub fault: Fault,
+    /// `None` for the loss of one of the cluster's own hosts, racks or sites.
+    pub declared: Option<&'static Failure>,
     /// The role that it is aimed at, if any.
     pub role: Option<&'static str>,
     /// Whether no file shows any server of that role, so that only the settings are the user's.
@@ -50,7 +53,7 @@ impl FileReader for Faults {
 }
 
 impl StandardFailure {
-    pub(crate) fn new(name: &str, fault: Fault, vocabulary: &Vocabulary) -> Result<Self, Error> {
+    pub(crate) fn new(name: Phrase, fault: Fault, vocabulary: &Vocabulary) -> Result<Self, Error> {
         let mut document = DocumentMut::new();
         document["fault"] = toml_edit::value(Fault::list([&fault]));
         let request =
@@ -59,7 +62,8 @@ impl StandardFailure {
             unreachable!("the document has no topology")
         };
         Ok(Self {
-            name: name.to_string(),
+            name,
+            declared: None,
             fault,
             role: None,
             is_assumed: false,
@@ -114,6 +118,11 @@ fn unsampled_hosts<'a>(
     points.filter(|point| !is_sampled(point)).take(PLACES_MAX).collect()
 }
 
+/// For example `rack loss (r1)`.
+fn loss_of(place: StaticPhrase, name: &str) -> Phrase {
+    phrase!("{place} loss ({name})", "{place}断电（{name}）", place)
+}
+
 /// The failures of the roles in `scenario`, and of its most important racks, domains and sites.
 pub(crate) fn applicable(
     design: &Design<'_>,
@@ -137,8 +146,10 @@ pub(crate) fn applicable(
         // A restart cannot follow a selector's earlier match, so the member resumes instead.
         let restart_s = etcd_restart_s(design).filter(|_| (role, action) == ("etcd", HANG));
         let fault = restart_s.map_or(action, Action::Pause).on(&victim);
-        let failure = StandardFailure::new(name, fault, vocabulary)?;
+        let declared = Some(failure);
+        let failure = StandardFailure::new(name.into(), fault, vocabulary)?;
         failures.push(StandardFailure {
+            declared,
             role: Some(role),
             is_assumed: assumed.is_some(),
             ..failure
@@ -146,7 +157,7 @@ pub(crate) fn applicable(
     }
     for Impact { name, .. } in unsampled_hosts(design, scenario, impacts) {
         let fault = HOST.on(&Victim::Place(Kind::Host, name.clone()));
-        failures.push(StandardFailure::new(&format!("host loss ({name})"), fault, vocabulary)?);
+        failures.push(StandardFailure::new(loss_of(Kind::Host.noun(), name), fault, vocabulary)?);
     }
 
     let has_namenode = |place: &Impact| place.roles.contains("namenode");
@@ -157,9 +168,9 @@ pub(crate) fn applicable(
         for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
             // An import has a failure domain only for a node that runs containers.
             let is_node = kind == Kind::Domain && design.origin != Origin::Scenario;
-            let title = format!("{} loss ({name})", if is_node { "node" } else { kind.name() });
+            let title = loss_of(if is_node { NODE } else { kind.noun() }, name);
             let fault = HOST.on(&Victim::Place(kind, name.clone()));
-            let failure = StandardFailure::new(&title, fault, vocabulary)?;
+            let failure = StandardFailure::new(title, fault, vocabulary)?;
             failures.push(StandardFailure { is_of_node: is_node, ..failure });
         }
     }

@@ -10,14 +10,26 @@ use hadr_scenario::reader::raw_settings::EffectiveValue;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::redact_setting;
 use hadr_scenario::{Override, RawSetting};
+use hadr_text::StaticPhrase;
 
 use super::changes::{Change, Edit, edit};
 
-const NO_OP_FENCING: &str = "shell(/bin/true) fences nothing. The JournalNodes reject the old \
-    active's writes, but it can serve stale reads; a script that cuts its power prevents those";
-const SSH_ONLY: &str = "sshfence needs your own SSH key, and cannot fence a host that is down; add \
-    a script that cuts the host's power as a second method";
-const SSH_KEY: &str = "use the path of a private RSA key that can log in to every NameNode host";
+const NO_OP_FENCING: StaticPhrase = StaticPhrase::new(
+    "shell(/bin/true) fences nothing. The JournalNodes reject the old \
+    active's writes, but it can serve stale reads; a script that cuts its power prevents those",
+    "shell(/bin/true) 不做任何隔离。JournalNode 会拒绝旧主节点的写入，但它仍可能返回过期数据；\
+     切断其电源的脚本可以避免这一点",
+);
+const SSH_ONLY: StaticPhrase = StaticPhrase::new(
+    "sshfence needs your own SSH key, and cannot fence a host that is down; add \
+    a script that cuts the host's power as a second method",
+    "sshfence 需要你自己的 SSH 密钥，且无法隔离已停机的主机；\
+     请添加切断主机电源的脚本作为第二种方法",
+);
+const SSH_KEY: StaticPhrase = StaticPhrase::new(
+    "use the path of a private RSA key that can log in to every NameNode host",
+    "请填写能登录每台 NameNode 主机的 RSA 私钥的路径",
+);
 
 const MIN_ISR: &str = "min.insync.replicas";
 const OFFSETS_FACTOR: &str = "offsets.topic.replication.factor";
@@ -84,7 +96,7 @@ fn proven_fix(repro: &Reproduction) -> Option<Vec<Override>> {
 }
 
 /// The edits that equal the overrides of a reproduction, and their caution.
-fn edits_of(design: &Design<'_>, sets: &[Override]) -> Option<(Vec<Edit>, Option<&'static str>)> {
+fn edits_of(design: &Design<'_>, sets: &[Override]) -> Option<(Vec<Edit>, Option<StaticPhrase>)> {
     let mut edits = Vec::new();
     let mut caution = None;
     for set in sets.iter().filter(|set| !is_in(set, "run") && !is_in(set, "override")) {

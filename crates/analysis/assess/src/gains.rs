@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 
 use hadr_campaign::RecoveryTimes;
 use hadr_recovery::{FigureKind, Seconds};
+use hadr_text::Phrase;
 use serde::Serialize;
 
 use super::advice::{Advice, Search};
@@ -24,7 +25,7 @@ pub struct Gain {
     pub is_outage: bool,
     pub s: Seconds,
     /// The failure that gains most.
-    pub failure: String,
+    pub failure: Phrase,
 }
 
 /// The most that any service loses, since one that waits for a repair would hide the others.
@@ -37,11 +38,11 @@ fn delay(slow: &RecoveryTimes, fast: &RecoveryTimes) -> Option<Seconds> {
     delays.max().filter(|_| slow.is_slower_than(fast))
 }
 
-fn gain(without: &Outcome, with: &Outcome, failure: &str) -> Option<Gain> {
+fn gain(without: &Outcome, with: &Outcome, failure: &Phrase) -> Option<Gain> {
     let outage = delay(&without.figures.headline, &with.figures.headline);
     let s =
         outage.or_else(|| delay(&without.figures.full_recovery, &with.figures.full_recovery))?;
-    Some(Gain { is_outage: outage.is_some(), s, failure: failure.to_string() })
+    Some(Gain { is_outage: outage.is_some(), s, failure: failure.clone() })
 }
 
 /// Sorts the changes of `advice`, which `revision` has applied. The urgent fixes stay first.

@@ -40,7 +40,8 @@ pub fn add_single_points(
     let mut hosts_by_service: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for impact in dependencies::graph(&design, report).impacts() {
         if impact.kind == Kind::Host && !invented.contains(&impact.name) {
-            for service in impact.services.into_iter().filter(|it| !is_listed(it, &impact.name)) {
+            let services = impact.services.into_iter().map(|service| service.english);
+            for service in services.filter(|service| !is_listed(service, &impact.name)) {
                 hosts_by_service.entry(service).or_default().push(impact.name.clone());
             }
         }

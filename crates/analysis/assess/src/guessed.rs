@@ -8,20 +8,24 @@ use hadr_import::formats::options::parse_bool;
 use hadr_import::inventory::{Basis, FILE_NAME, SimulatedServer, Variation};
 use hadr_integrations::kafka::is_assumed_factor;
 use hadr_scenario::Override;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use crate::cluster::count;
 use crate::doubts::{Difference, Doubt, Remedy};
 use crate::inspection::Inspection;
 
-pub(crate) const NAMENODE_FILE: &str = "a NameNode's hdfs-site.xml";
+pub(crate) const NAMENODE_FILE: StaticPhrase =
+    StaticPhrase::new("a NameNode's hdfs-site.xml", "NameNode 的 hdfs-site.xml");
 pub(crate) const FACTOR: &str = "default.replication.factor";
-pub(crate) const FACTOR_OPTION: &str =
-    "--set config.kafka.default.replication.factor=N (your topics' lowest)";
+pub(crate) const FACTOR_OPTION: StaticPhrase = StaticPhrase::new(
+    "--set config.kafka.default.replication.factor=N (your topics' lowest)",
+    "`--set config.kafka.default.replication.factor=N`（N 为各主题中最小的副本数）",
+);
 
 /// One other value of one guess.
 pub(crate) struct Case {
-    reason: &'static str,
-    name: String,
+    reason: StaticPhrase,
+    name: Phrase,
     remedy: Remedy,
     pub(crate) variation: Variation,
     /// Whether the files state this value, so that a miss with it is the cluster's own.
@@ -34,11 +38,11 @@ pub(crate) struct Case {
 }
 
 impl Case {
-    fn of_setting(reason: &'static str, file: &'static str, setting: [&str; 3]) -> Case {
+    fn of_setting(reason: StaticPhrase, file: StaticPhrase, setting: [&str; 3]) -> Case {
         let [section, key, value] = setting;
         Case {
             reason,
-            name: format!("{key} = {value}"),
+            name: phrase!("{key} = {value}", "实际为 {key} = {value}"),
             remedy: Remedy::File(file),
             variation: Variation::Weaker,
             is_certain: false,
@@ -98,8 +102,11 @@ fn further_ensembles(servers: &[SimulatedServer]) -> Vec<Case> {
         let property = format!("<property><name>{key}</name><value>{host}:2181</value></property>");
         Case {
             reason,
-            name: format!("one ZooKeeper server for {group}"),
-            remedy: Remedy::File("the site file that defines the variable in ha.zookeeper.quorum"),
+            name: phrase!("one ZooKeeper server for {group}", " {group} 只有一台 ZooKeeper 服务器"),
+            remedy: Remedy::File(StaticPhrase::new(
+                "the site file that defines the variable in ha.zookeeper.quorum",
+                "定义了 ha.zookeeper.quorum 中变量的配置文件",
+            )),
             variation: Variation::Weaker,
             is_certain: false,
             is_of_unseen_role: false,
@@ -116,7 +123,10 @@ pub(crate) fn settings(design: &Design<'_>) -> Vec<Case> {
     if design.origin == Origin::Client {
         // The import assumes fencing that always succeeds. Hadoop's guide shows this one first.
         let fencing = ["hdfs", "dfs.ha.fencing.methods", "sshfence"];
-        let reason = "a client's files do not show how the NameNodes fail over";
+        let reason = StaticPhrase::new(
+            "a client's files do not show how the NameNodes fail over",
+            "客户端的文件看不出 NameNode 如何故障切换",
+        );
         let mut case = Case::of_setting(reason, NAMENODE_FILE, fencing);
         let key_files = "dfs.ha.fencing.ssh.private-key-files";
         case.settings.push(Override::config("hdfs", key_files, "/home/hdfs/.ssh/id_rsa"));
@@ -146,9 +156,15 @@ fn unplaced_mirror_target(design: &Design<'_>) -> Option<Case> {
             target.contains(&None) && !is_apart
         });
     is_guess.then(|| Case {
-        reason: "no file gives the racks of a mirror's target",
-        name: "the target beside its source".to_string(),
-        remedy: Remedy::File("the target's brokers and their racks"),
+        reason: StaticPhrase::new(
+            "no file gives the racks of a mirror's target",
+            "没有文件给出镜像目标端的机架",
+        ),
+        name: Phrase::new("the target beside its source", "目标端与源端位于同一处"),
+        remedy: Remedy::File(StaticPhrase::new(
+            "the target's brokers and their racks",
+            "目标端的 Broker 及其机架",
+        )),
         variation: Variation::Placement,
         is_certain: false,
         is_of_unseen_role: false,
@@ -179,7 +195,10 @@ pub(crate) fn default_topics(inspection: &Inspection) -> Vec<Case> {
 }
 
 fn topic_factor(factor: usize) -> Case {
-    let reason = "no file gives the replication factor of undeclared topics";
+    let reason = StaticPhrase::new(
+        "no file gives the replication factor of undeclared topics",
+        "没有文件给出未声明的主题的副本数",
+    );
     Case::of_setting(reason, FACTOR_OPTION, ["kafka", FACTOR, &factor.to_string()])
 }
 
@@ -189,9 +208,15 @@ pub(crate) fn impala_balancer(inspection: &Inspection, design: &Design<'_>) -> O
     let servers =
         String::from_iter(hosts.map(|host| format!(" server {host} {host}:21050 check\n")));
     inspection.assumes_direct_impala_clients().then(|| Case {
-        reason: "no file shows whether Impala has a load balancer",
-        name: "a load balancer".to_string(),
-        remedy: Remedy::File("a haproxy.cfg that describes it"),
+        reason: StaticPhrase::new(
+            "no file shows whether Impala has a load balancer",
+            "没有文件表明 Impala 是否有负载均衡器",
+        ),
+        name: Phrase::new("a load balancer", "有负载均衡器"),
+        remedy: Remedy::File(StaticPhrase::new(
+            "a haproxy.cfg that describes it",
+            "描述它的 haproxy.cfg",
+        )),
         variation: Variation::Stronger,
         is_certain: false,
         is_of_unseen_role: false,
@@ -212,9 +237,19 @@ fn unconfirmed_replicas(design: &Design<'_>) -> Option<Case> {
         && is_enabled(["master", "source"])
         && !is_enabled(["slave", "replica"]);
     is_guess.then(|| {
-        let reason = "no file enables rpl_semi_sync_slave_enabled";
+        let reason = StaticPhrase::new(
+            "no file enables rpl_semi_sync_slave_enabled",
+            "没有文件开启 rpl_semi_sync_slave_enabled",
+        );
         let setting = ["mysql", "rpl_semi_sync_master_enabled", "OFF"];
-        let name = "replicas that do not acknowledge".to_string();
-        Case { name, ..Case::of_setting(reason, "a replica's my.cnf", setting) }
+        let name = Phrase::new("replicas that do not acknowledge", "副本不发送确认");
+        Case {
+            name,
+            ..Case::of_setting(
+                reason,
+                StaticPhrase::new("a replica's my.cnf", "副本的 my.cnf"),
+                setting,
+            )
+        }
     })
 }

@@ -36,25 +36,28 @@ mod secret_values;
 mod simulator;
 pub mod sole_servers;
 mod trades;
+pub mod undecided;
 mod upstream_keys;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use hadr_campaign::assessment::Targets;
+use hadr_campaign::assessment::{TargetVerdict, Targets};
 use hadr_campaign::pool::Panicked;
 use hadr_campaign::{Evaluator, untested_systems};
 use hadr_check::{CheckReport, Rule, Severity};
+use hadr_import::Bearing;
 use hadr_integrations::graph::{DependencyGraph, Impact, Kind};
 use hadr_measure::undecided::{Affects, Undecided};
 use hadr_notes::{Note, NoteKind, Notes};
+use hadr_recovery::FailureClass;
 use hadr_scenario::{Diagnostic, Scenario};
 use hadr_text::{Phrase, phrase};
 
 use self::advice::Advice;
 use self::cluster::Cluster;
-use self::doubts::{Answer, Difference, Doubt, Variants};
+use self::doubts::{Answer, Doubt, Variants};
 use self::dr::{DrInputs, DrStudy};
 use self::failures::StandardFailure;
 use self::outcome::Outcome;
@@ -89,7 +92,7 @@ pub struct ClusterAssessment<'a> {
     /// By failure.
     pub outcomes: Vec<Outcome>,
     /// The systems without a workload, and the failure classes that have a target but no failure.
-    pub untested: Vec<String>,
+    pub untested: Vec<Phrase>,
     /// The services that fail without any fault. The outcomes leave them out.
     pub broken_services: Vec<String>,
     /// The guesses whose other plausible value gives another answer.
@@ -245,17 +248,22 @@ fn withhold_passes(outcomes: &mut [Outcome], risk: Option<&Rule>, targets: &Targ
 
 impl ClusterAssessment<'_> {
     /// The operator's name for the system behind a service, such as `HDFS` for `hdfs-meta-write`.
-    pub fn system_of(&self, service: &str) -> String {
+    pub fn system_of(&self, service: &str) -> Phrase {
         // A database alone is probed through a Metastore that the user does not have.
         let servers = self.inspection.source.coverage().inventory.servers;
         let lacks_hive = servers.iter().any(|it| it.role == "metastore" && it.stand_in.is_some());
         let mut owners = hadr_integrations::rows(|system| system.service_owners);
         match owners.find(|(start, _)| service.starts_with(start)) {
-            Some(("hms-", _)) if lacks_hive => "the database",
-            Some((_, name)) => name,
-            None => service,
+            Some(("hms-", _)) if lacks_hive => Phrase::new("the database", "数据库"),
+            Some((_, name)) => Phrase::from(*name),
+            None => self.stopped_use(service).cloned().unwrap_or_else(|| Phrase::verbatim(service)),
         }
-        .to_string()
+    }
+
+    /// The label of a service that is no probe, but a use such as `new Kafka producers`.
+    pub fn stopped_use(&self, service: &str) -> Option<&Phrase> {
+        let mut outcomes = self.outcomes.iter().chain(&self.advice.after);
+        outcomes.find_map(|outcome| outcome.observed.stopped_uses.get(service))
     }
 
     /// Lists a host whose loss needed an operator although the graph expected none, so that the
@@ -278,22 +286,28 @@ impl ClusterAssessment<'_> {
         self.impacts.sort_by_key(|impact| (Reverse(impact.services.len()), impact.kind));
     }
 
-    fn find_untested(&self, cluster: &Cluster<'_>, scenario: &Scenario) -> Vec<String> {
+    fn find_untested(&self, cluster: &Cluster<'_>, scenario: &Scenario) -> Vec<Phrase> {
         let whole =
             if self.broken_services.is_empty() { scenario } else { &self.inspection.scenario };
-        let mut untested = untested_systems(whole, whole);
+        let systems = untested_systems(whole, whole).into_iter();
+        let mut untested = Vec::from_iter(systems.map(Phrase::verbatim));
         if failures::is_stand_in(&cluster.design(), "namenode") {
-            untested.push("HDFS (pass hdfs-site.xml)".to_string());
+            untested.push(Phrase::new("HDFS (pass hdfs-site.xml)", "HDFS（请传入 hdfs-site.xml）"));
         }
+
         let is_tested = |class: &_| {
             self.outcomes.iter().any(|outcome| outcome.class == *class)
                 || self.dr.iter().any(|dr| dr.assessment.classes.contains(class))
         };
-        let classes = self.targets.named_classes().filter(|class| !is_tested(class));
-        untested.extend(classes.map(|class| format!("{} failures", class.name())));
+        untested.extend(
+            self.targets
+                .named_classes()
+                .filter(|class| !is_tested(class))
+                .map(FailureClass::plural),
+        );
+
         let coverage = self.inspection.source.coverage();
-        untested
-            .extend(coverage.undecided(hadr_import::Bearing::Figures).map(|it| it.name.clone()));
+        untested.extend(coverage.undecided(Bearing::Figures).map(|input| input.name.clone()));
         untested
     }
 
@@ -318,7 +332,19 @@ impl ClusterAssessment<'_> {
 
     /// Whether the misses rest on a guess, and so are no result.
     pub fn may_avoid_misses(&self) -> bool {
-        may_avoid_misses(&self.doubts)
+        self.undecided(&self.doubts).iter().any(|undecided| undecided.affects == Affects::Misses)
+    }
+
+    /// What keeps the cluster from a verdict, besides what its outcomes hold. `doubts` are those of
+    /// the unchanged files or of the changed ones.
+    pub fn undecided(&self, doubts: &[Doubt]) -> Vec<Undecided> {
+        let mut all = Vec::from_iter(doubts.iter().filter_map(Doubt::undecided));
+        all.extend(undecided::of_input(&self.inspection.source.coverage()));
+        if self.is_partly_tested() {
+            let reason = Phrase::new("not everything was tested", "有些部分未经测试");
+            all.push(Undecided::unbounded(Affects::AllFigures, reason));
+        }
+        all
     }
 
     /// Whether the unchanged cluster has no critical risk and meets the targets, as must one of any
@@ -340,15 +366,11 @@ impl ClusterAssessment<'_> {
     }
 
     fn evaluate(&self, outcomes: &[Outcome], doubts: &[Doubt], is_critical: bool) -> Option<bool> {
-        let mut results = Vec::from_iter(outcomes.iter().map(|one| one.meets(&self.targets)));
-        if may_avoid_misses(doubts) {
-            results.clear();
+        if is_critical || doubts.iter().any(Doubt::is_certain_miss) {
+            return Some(false);
         }
-        results.extend(doubts.iter().map(|doubt| doubt.is_certain_miss().then_some(false)));
-        results.push(Some(!is_critical));
-        let is_open = outcomes.is_empty() || self.is_partly_tested() || self.is_contradicted();
-        results.extend(is_open.then_some(None));
-        all_hold(&results)
+        let of_runs = outcomes.iter().map(|outcome| outcome.verdict(&self.targets)).max();
+        of_runs.unwrap_or(TargetVerdict::Unknown).given(&self.undecided(doubts)).is_met()
     }
 
     pub fn is_partly_tested(&self) -> bool {
@@ -359,10 +381,6 @@ impl ClusterAssessment<'_> {
     pub fn is_contradicted(&self) -> bool {
         !self.inspection.source.coverage().inventory.contradictions.is_empty()
     }
-}
-
-fn may_avoid_misses(doubts: &[Doubt]) -> bool {
-    doubts.iter().any(|doubt| doubt.difference == Difference::Meets)
 }
 
 /// A conjunction in which `None` is undecided.

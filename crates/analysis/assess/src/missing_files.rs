@@ -6,23 +6,51 @@
 use hadr_check::{Design, Origin};
 use hadr_import::{Coverage, PathImport, SimulatedServer, StandIn, same_host};
 use hadr_scenario::RawSetting;
+use hadr_text::StaticPhrase;
 
 use crate::guessed::NAMENODE_FILE;
 
 pub(crate) struct MissingFile {
-    pub(crate) reason: &'static str,
-    pub(crate) file: &'static str,
+    pub(crate) reason: StaticPhrase,
+    pub(crate) file: StaticPhrase,
 }
 
 /// The roles whose servers can differ in a setting that decides a failover, their file, and
 /// what to ask for.
-const OWN_FILES: [(&str, &str, &str); 6] = [
-    ("namenode", "hdfs-site.xml", "each NameNode's hdfs-site.xml"),
-    ("zookeeper", "zoo.cfg", "each ZooKeeper server's zoo.cfg"),
-    ("resourcemanager", "yarn-site.xml", "each ResourceManager's yarn-site.xml"),
-    ("kafka-broker", "server.properties", "each broker's server.properties"),
-    ("database", "my.cnf", "each database server's my.cnf"),
-    ("database", "patroni.yml", "each database server's patroni.yml"),
+const OWN_FILES: [(&str, &str, StaticPhrase); 6] = [
+    (
+        "namenode",
+        "hdfs-site.xml",
+        StaticPhrase::new("each NameNode's hdfs-site.xml", "每台 NameNode 的 hdfs-site.xml"),
+    ),
+    (
+        "zookeeper",
+        "zoo.cfg",
+        StaticPhrase::new("each ZooKeeper server's zoo.cfg", "每台 ZooKeeper 服务器的 zoo.cfg"),
+    ),
+    (
+        "resourcemanager",
+        "yarn-site.xml",
+        StaticPhrase::new(
+            "each ResourceManager's yarn-site.xml",
+            "每台 ResourceManager 的 yarn-site.xml",
+        ),
+    ),
+    (
+        "kafka-broker",
+        "server.properties",
+        StaticPhrase::new("each broker's server.properties", "每台 Broker 的 server.properties"),
+    ),
+    (
+        "database",
+        "my.cnf",
+        StaticPhrase::new("each database server's my.cnf", "每台数据库服务器的 my.cnf"),
+    ),
+    (
+        "database",
+        "patroni.yml",
+        StaticPhrase::new("each database server's patroni.yml", "每台数据库服务器的 patroni.yml"),
+    ),
 ];
 
 pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile> {
@@ -45,37 +73,53 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
     let files = [
         (
             design.origin == Origin::Client || uses_hdfs && !runs("namenode"),
-            "no file gives the NameNodes' settings",
+            StaticPhrase::new(
+                "no file gives the NameNodes' settings",
+                "没有文件给出 NameNode 的配置",
+            ),
             NAMENODE_FILE,
         ),
         (
             runs("namenode") && default_fs.is_none() && !is_generated("namenode"),
-            "no file sets fs.defaultFS",
-            "core-site.xml",
+            StaticPhrase::new("no file sets fs.defaultFS", "没有文件设置 fs.defaultFS"),
+            StaticPhrase::verbatim("core-site.xml"),
         ),
         (
             runs("zookeeper") && lacks("zookeeper", "zookeeper"),
-            "no file gives ZooKeeper's settings",
-            "zoo.cfg",
+            StaticPhrase::new(
+                "no file gives ZooKeeper's settings",
+                "没有文件给出 ZooKeeper 的配置",
+            ),
+            StaticPhrase::verbatim("zoo.cfg"),
         ),
         (
             uses_etcd && lacks("etcd", "etcd"),
-            "no file gives etcd's settings",
-            "an etcd member's file",
+            StaticPhrase::new("no file gives etcd's settings", "没有文件给出 etcd 的配置"),
+            StaticPhrase::new("an etcd member's file", "一个 etcd 成员的配置文件"),
         ),
         (
             has_database && lacks("database", "mysql") && lacks("database", "postgresql"),
-            "no file gives the database's settings",
-            "my.cnf or patroni.yml",
+            StaticPhrase::new("no file gives the database's settings", "没有文件给出数据库的配置"),
+            StaticPhrase::new("my.cnf or patroni.yml", "my.cnf 或 patroni.yml"),
         ),
         (
             runs("kudu-master") && !is_generated("kudu-master") && !has_kudu_master_flags(design),
-            "no file gives the Kudu masters' flags",
-            "a Kudu master's flag file",
+            StaticPhrase::new(
+                "no file gives the Kudu masters' flags",
+                "没有文件给出 Kudu Master 的启动选项",
+            ),
+            StaticPhrase::new("a Kudu master's flag file", "一个 Kudu Master 的启动选项文件"),
         ),
     ];
     let copies = OWN_FILES.map(|(role, file, remedy)| {
-        (lacks_one_copy(import, role, file), "only some servers' files were found", remedy)
+        (
+            lacks_one_copy(import, role, file),
+            StaticPhrase::new(
+                "only some servers' files were found",
+                "只找到了部分服务器的配置文件",
+            ),
+            remedy,
+        )
     });
     let missing = files.into_iter().chain(copies).filter(|(is_missing, ..)| *is_missing);
     missing.map(|(_, reason, file)| MissingFile { reason, file }).collect()

@@ -42,8 +42,8 @@ pub struct Observed {
     pub slow_until_repair: BTreeMap<String, Seconds>,
     /// The services that are still down, and not only slow, at the end of some run.
     pub down_until_repair: BTreeSet<String>,
-    /// Those of them that are no probe, but a use such as `new Kafka producers`.
-    pub stopped_uses: BTreeSet<String>,
+    /// Those of them that are no probe, but a use such as `new Kafka producers`, with their labels.
+    pub stopped_uses: BTreeMap<String, Phrase>,
     pub waiting_for: BTreeSet<String>,
     pub split_brain_measured: bool,
     pub stale_reads_measured: bool,
@@ -66,7 +66,7 @@ impl Observed {
             degradation: Degraded::of(records),
             slow_until_repair: slow_until_repair(records),
             down_until_repair: counted_runs(records).flat_map(down_until_repair).collect(),
-            stopped_uses: BTreeSet::new(),
+            stopped_uses: BTreeMap::new(),
             waiting_for: levels().flat_map(|(_, level)| level.waiting_for.clone()).collect(),
             split_brain_measured: records.iter().any(|record| !record.split_brain.is_empty()),
             stale_reads_measured: records.iter().any(Record::measures_stale_reads),

@@ -7,6 +7,7 @@ use hadr_integrations::failures::{Action, Victim};
 use hadr_integrations::tuning::Pause;
 use hadr_runner::Record;
 use hadr_scenario::Scenario;
+use hadr_text::StaticPhrase;
 use serde::Serialize;
 
 use super::changes::Change;
@@ -19,7 +20,7 @@ const RUNS: u64 = 3;
 
 #[derive(Serialize)]
 pub struct PauseCost {
-    pub daemon: &'static str,
+    pub daemon: StaticPhrase,
     pub pause_s: u64,
     pub runs: usize,
     /// The runs in which the daemon lost its role or exited.
@@ -43,7 +44,7 @@ pub(crate) fn costs(
     for Pause { daemon, selector, role, seconds } in pauses {
         for pause_s in seconds {
             let fault = Action::Pause(pause_s).on(&Victim::Selected(selector));
-            let pause = StandardFailure::new(daemon, fault, &cluster.vocabulary)?.disaster;
+            let pause = StandardFailure::new(daemon.into(), fault, &cluster.vocabulary)?.disaster;
             cases.push((daemon, role, pause_s));
             scenarios.extend(runnable.map(|design| {
                 design?.with_disaster(&pause, &cluster.vocabulary).ok().map(Arc::new)

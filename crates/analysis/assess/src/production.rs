@@ -5,13 +5,11 @@ use std::ops::Range;
 use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::Targets;
 use hadr_check::Severity;
-use hadr_import::Bearing;
 use hadr_plan::design::{System, Systems};
 use hadr_plan::estate::Measure;
 use hadr_plan::production::{CLASSES, Gap, Judgement, Tested};
 use hadr_recovery::FailureClass;
 
-use crate::Error;
 use crate::cluster::Cluster;
 use crate::doubts::{Answer, Difference, Doubt, Remedy, Variants};
 use crate::failures::{StandardFailure, is_stand_in};
@@ -19,6 +17,7 @@ use crate::guessed::{FACTOR, FACTOR_OPTION};
 use crate::inspection::Inspection;
 use crate::outcome::Outcome;
 use crate::simulator::Simulator;
+use crate::{Error, undecided};
 
 /// What the names of each system's services start with.
 const SERVICES: [(System, &str); 8] = [
@@ -63,9 +62,8 @@ pub fn gaps(
     let (failures, outcomes) = cluster.measure("testing today's cluster", simulator)?;
     let coverage = inspection.source.coverage();
     let inventory = &coverage.inventory;
-    let is_partial = unused_count < cluster.broken_services.len()
-        || !inventory.contradictions.is_empty()
-        || coverage.undecided(Bearing::Figures).next().is_some();
+    let is_partial =
+        unused_count < cluster.broken_services.len() || !undecided::of_input(&coverage).is_empty();
     let critical =
         inspection.report.findings.iter().find(|it| it.rule.severity == Severity::Critical);
     let placement = inventory.guesses.iter().find(|guess| guess.role.is_none());
@@ -116,7 +114,7 @@ fn unknown(doubt: &Doubt) -> Gap {
         Remedy::Line(line) => Gap::Unknown { line: Some(line.clone()), file: None },
         // `plan` has no `--set`, so the setting must be in the files.
         Remedy::File(FACTOR_OPTION) => Gap::Unknown { line: None, file: Some(FACTOR) },
-        Remedy::File(file) => Gap::Unknown { line: None, file: Some(*file) },
+        Remedy::File(file) => Gap::Unknown { line: None, file: Some(file.english) },
     }
 }
 

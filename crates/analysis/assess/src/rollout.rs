@@ -1,10 +1,9 @@
 //! Lists the restarts that changes need, and the existing state that they do not change.
 
 use hadr_check::{Design, Origin};
-use hadr_integrations::chinese;
 use hadr_integrations::config_files::ConfigFile;
 use hadr_integrations::rollout::{Daemons, Keys};
-use hadr_text::{Phrase, phrase};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 use serde::Serialize;
 
 use super::changes::{Change, Edit};
@@ -18,14 +17,16 @@ pub struct Rollout {
 
 #[derive(Serialize)]
 pub struct Restart {
-    pub daemons: &'static str,
+    pub daemons: StaticPhrase,
     pub text: Phrase,
 }
 
 impl Restart {
-    fn new(daemons: &'static str, order: &str) -> Restart {
-        let [name, order] = [daemons, order].map(chinese::name);
-        Restart { daemons, text: phrase!("{name}: {order}", "{name}：{order}", name, order) }
+    fn new(daemons: StaticPhrase, order: StaticPhrase) -> Restart {
+        Restart {
+            daemons,
+            text: phrase!("{daemons}: {order}", "{daemons}：{order}", daemons, order),
+        }
     }
 }
 
@@ -33,12 +34,15 @@ impl Restart {
 #[derive(PartialEq, Serialize)]
 pub struct Limit {
     pub file: ConfigFile,
-    pub text: &'static str,
+    pub text: StaticPhrase,
 }
 
-const CLIENTS_NAME: &str = "clients";
-const FEW_DATANODES: &str = "a factor of 3 needs three DataNodes; with fewer, add DataNodes first, \
-                             or use their number in dfs.replication and -setrep";
+const CLIENTS_NAME: StaticPhrase = StaticPhrase::new("clients", "客户端");
+const FEW_DATANODES: StaticPhrase = StaticPhrase::new(
+    "a factor of 3 needs three DataNodes; with fewer, add DataNodes first, \
+                             or use their number in dfs.replication and -setrep",
+    "三个副本需要三个 DataNode；不足时请先添加，或在 dfs.replication 和 -setrep 中使用实际数量",
+);
 
 fn matches(edit: &Edit, (file, prefixes): &Keys) -> bool {
     edit.file == *file && prefixes.iter().any(|prefix| edit.name.starts_with(prefix))
@@ -59,7 +63,10 @@ impl Rollout {
             let order = match design.of_role(role).count() {
                 0 => continue,
                 _ if design.origin == Origin::Client && row.has_own_files => continue,
-                1 if !row.spans_roles => "there is only one, so plan for an outage",
+                1 if !row.spans_roles => StaticPhrase::new(
+                    "there is only one, so plan for an outage",
+                    "只有一个，请安排停机时间",
+                ),
                 _ => order,
             };
             if reads.iter().any(is_edited) {
@@ -67,7 +74,10 @@ impl Rollout {
             }
         }
         if hadr_integrations::rows(|system| system.client_keys).any(is_edited) {
-            let order = "every application that uses these files";
+            let order = StaticPhrase::new(
+                "every application that uses these files",
+                "使用这些文件的每个应用",
+            );
             rollout.restarts.push(Restart::new(CLIENTS_NAME, order));
         }
         let limits = hadr_integrations::ranked(|system| system.limits).copied().flatten();

@@ -12,6 +12,7 @@ use hadr_import::Imported;
 use hadr_integrations::sole_servers;
 use hadr_scenario::Diagnostic;
 use hadr_scenario::model::NAMED_ALONE_KEY;
+use hadr_text::Phrase;
 use toml_edit::{Item, Table};
 
 use crate::failures::StandardFailure;
@@ -46,7 +47,7 @@ pub fn saved_scenario(inspection: &Inspection, imported: &Imported) -> Result<St
 /// A [`SoleServer`] that outlives its design.
 #[derive(Clone)]
 pub(crate) struct Dependence {
-    user: String,
+    user: Phrase,
     services: &'static str,
     stops_all: bool,
     role: String,
@@ -87,8 +88,8 @@ impl Dependence {
         let probed = probed.filter(|name| self.stops_all && name.starts_with(self.services));
         let mut stopped = Vec::from_iter(probed.cloned());
         if stopped.is_empty() {
-            stopped.push(self.user.clone());
-            outcome.observed.stopped_uses.insert(self.user.clone());
+            stopped.push(self.user.to_string());
+            outcome.observed.stopped_uses.insert(self.user.to_string(), self.user.clone());
         }
 
         outcome.figures.add_outage(&stopped, &case.model.manual_restart());

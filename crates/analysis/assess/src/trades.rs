@@ -69,8 +69,8 @@ pub(crate) fn new_cost(old: &Outcome, new: &Outcome, targets: &Targets) -> Optio
 }
 
 /// An effect, with the failures that show it.
-pub(crate) fn under<'a>(effect: &Phrase, failures: impl IntoIterator<Item = &'a str>) -> Phrase {
-    let failures = Phrase::list(failures.into_iter().map(chinese::name));
+pub(crate) fn under<'a>(effect: &Phrase, failures: impl IntoIterator<Item = &'a Phrase>) -> Phrase {
+    let failures = Phrase::list(failures.into_iter().cloned());
     phrase!("{effect} ({failures})", "{effect}（{failures}）", effect, failures)
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn by_effect(
     [before, after]: [&[Outcome]; 2],
     effect: impl Fn(&Outcome, &Outcome) -> Option<Phrase>,
 ) -> Vec<Phrase> {
-    let mut effects: BTreeMap<Phrase, Vec<&str>> = BTreeMap::new();
+    let mut effects: BTreeMap<Phrase, Vec<&Phrase>> = BTreeMap::new();
     for ((failure, old), new) in failures.iter().zip(before).zip(after) {
         if let Some(effect) = effect(old, new) {
             effects.entry(effect).or_default().push(&failure.name);

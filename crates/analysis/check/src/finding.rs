@@ -2,6 +2,7 @@
 
 use hadr_scenario::redact::{REDACTED, has_credentials, redact_setting};
 use hadr_scenario::{RawSetting, SourceSpan};
+use hadr_text::StaticPhrase;
 
 use crate::procedure::Procedure;
 use crate::reproduction::{Proof, Reproduction};
@@ -45,6 +46,8 @@ pub struct Finding {
     pub figures: Vec<(&'static str, String)>,
     /// The smallest fix. Each line is a setting to paste, a sentence, or a remark in parentheses.
     pub instead: String,
+    /// The Chinese form of the lines of `instead` that its rule's remedy does not cover.
+    pub chinese_remarks: Vec<&'static str>,
     /// How to make the fix safely, in order. Empty unless it changes a topology or an address.
     pub procedures: Vec<&'static Procedure>,
     /// A scenario that reproduces the problem.
@@ -74,6 +77,7 @@ impl Finding {
             names: Vec::new(),
             figures: Vec::new(),
             instead: String::new(),
+            chinese_remarks: Vec::new(),
             procedures: Vec::new(),
             drill: None,
             proof: None,
@@ -88,6 +92,15 @@ impl Finding {
     /// Sets the names, which a report needs if it shows the rule's text in another language.
     pub fn naming(self, names: impl IntoIterator<Item = impl ToString>) -> Finding {
         Finding { names: names.into_iter().map(|name| name.to_string()).collect(), ..self }
+    }
+
+    /// Adds a line to the fix that holds for only some findings of the rule.
+    pub fn add_to_fix(&mut self, line: StaticPhrase) {
+        if !self.instead.is_empty() {
+            self.instead.push('\n');
+        }
+        self.instead.push_str(line.english);
+        self.chinese_remarks.push(line.chinese);
     }
 
     /// The lines of the fix that are the same in every language.

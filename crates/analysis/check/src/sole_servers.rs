@@ -3,13 +3,14 @@
 //! The simulated clients know every server, so no run shows these single points.
 
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::Phrase;
 
 use crate::finding::Rule;
 
 /// A server without which something stops.
 pub struct SoleServer<'a> {
     /// What stops, such as `access to hbase.rootdir`.
-    pub user: String,
+    pub user: Phrase,
     /// What the names of the services that it belongs to start with.
     pub services: &'static str,
     /// Whether those services stop altogether.

@@ -1,6 +1,7 @@
 //! Runs the check rules of all systems, and reconciles their findings.
 
 use hadr_check::{CheckReport, Design, Family, Finding, Origin, Rule, SoleServer};
+use hadr_text::{StaticPhrase, phrase};
 
 use crate::{procedures, storage};
 
@@ -76,10 +77,16 @@ fn drop_masked_reproductions(findings: &mut [Finding]) {
     }
 }
 
+/// Stands in place of the summary if the files are a client's.
+pub const CLIENT_ONLY: StaticPhrase = StaticPhrase::new(
+    "client configuration only: server settings were not checked",
+    "仅有客户端配置，未检查服务器的配置",
+);
+
 /// One line with the number of servers of each role.
 fn summary(design: &Design<'_>) -> String {
     if design.origin == Origin::Client {
-        return "client configuration only: server settings were not checked".to_string();
+        return CLIENT_ONLY.to_string();
     }
     let rows = crate::sorted_rows(|system| system.headcounts, |row| row.rank);
     let parts =
@@ -99,7 +106,7 @@ pub fn sole_servers<'a>(design: &Design<'a>) -> Vec<SoleServer<'a>> {
     let scenario = design.scenario;
     let marked = scenario.topology.processes.iter().flat_map(|server| {
         scenario.settings.naming_alone(server).map(move |setting| SoleServer {
-            user: format!("access through {setting}"),
+            user: phrase!("access through {setting}", "通过 {setting} 的访问"),
             services: "",
             stops_all: false,
             server,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use hadr_check::{CheckReport, Design};
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 use petgraph::graph::NodeIndex;
 
 use super::graph::{DependencyGraph, Kind, role_label};
@@ -51,13 +52,22 @@ pub fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGraph {
     }
     for sole in crate::sole_servers(design) {
         let server = builder.quorum(1, &[sole.server]);
-        builder.service(&sole.user, &[server]);
+        builder.service(sole.user, &[server]);
     }
     builder.graph
 }
 
-pub(crate) fn qualified(name: &str, group: Option<&str>, groups: usize) -> String {
-    group.filter(|_| 1 < groups).map_or(name.to_string(), |group| format!("{name} ({group})"))
+/// The name of a service, with its group if there are several.
+pub(crate) fn qualified(name: Phrase, group: Option<&str>, groups: usize) -> Phrase {
+    match group.filter(|_| 1 < groups) {
+        Some(group) => phrase!("{name} ({group})", "{name}（{group}）", name),
+        None => name,
+    }
+}
+
+/// For example `NameNode: 1 of 2`.
+pub(crate) fn counted(members: StaticPhrase, needed: usize, all: usize) -> Phrase {
+    phrase!("{members}: {needed} of {all}", "{members}：{needed}/{all}", members)
 }
 
 pub(crate) const fn majority(members: &[&ProcessSpec]) -> usize {
@@ -72,7 +82,9 @@ impl<'a> Builder<'a> {
         for process in &topology.processes {
             let Some(role) = crate::role(&process.role) else { continue };
             let mut place = |kind, name: &'a str, on: &[NodeIndex]| {
-                *places.entry((kind, name)).or_insert_with(|| graph.all_of(kind, name, on))
+                *places
+                    .entry((kind, name))
+                    .or_insert_with(|| graph.all_of(kind, Phrase::verbatim(name), on))
             };
             let host = &topology.hosts[process.host];
             let rack = &topology.racks[host.rack];
@@ -83,8 +95,9 @@ impl<'a> Builder<'a> {
             let node = place(Kind::Host, &host.name, &on);
             self.hosts.insert(&host.name, node);
 
-            let name = format!("{} {}", role.label, process.name);
-            let daemon = graph.all_of(Kind::Daemon, &name, &[node]);
+            let (label, own) = (role.label, &process.name);
+            let name = phrase!("{label} {own}", "{label} `{own}`", label);
+            let daemon = graph.all_of(Kind::Daemon, name, &[node]);
             graph.0[daemon].role = Some(role.name);
             self.daemons.insert(&process.name, daemon);
         }
@@ -99,16 +112,15 @@ impl<'a> Builder<'a> {
     }
 
     pub(crate) fn quorum(&mut self, needed: usize, members: &[&ProcessSpec]) -> Option<NodeIndex> {
-        let name =
-            format!("{}: {needed} of {}", role_label(&members.first()?.role)?, members.len());
-        Some(self.graph.some_of(Kind::Quorum, &name, needed, &self.nodes(members)))
+        let name = counted(role_label(&members.first()?.role)?, needed, members.len());
+        Some(self.graph.some_of(Kind::Quorum, name, needed, &self.nodes(members)))
     }
 
     pub(crate) fn any(&mut self, role: &'static str) -> Option<NodeIndex> {
         self.quorum(1, &Vec::from_iter(self.design.of_role(role)))
     }
 
-    pub(crate) fn service(&mut self, name: &str, needs: &[Option<NodeIndex>]) -> NodeIndex {
+    pub(crate) fn service(&mut self, name: Phrase, needs: &[Option<NodeIndex>]) -> NodeIndex {
         self.graph.all_of(Kind::Service, name, &Vec::from_iter(needs.iter().flatten().copied()))
     }
 
@@ -124,7 +136,7 @@ impl<'a> Builder<'a> {
             let hosts = Vec::from_iter(cut.of.iter().map(|host| self.hosts[&**host]));
             let needed = hosts.len() + 1 - cut.any;
             let name = format!("hosts for {goal}: {needed} of {}", hosts.len());
-            self.graph.some_of(Kind::Condition, &name, needed, &hosts)
+            self.graph.some_of(Kind::Condition, Phrase::verbatim(name), needed, &hosts)
         });
         nodes.collect()
     }
@@ -136,9 +148,13 @@ impl<'a> Builder<'a> {
         failover: Option<NodeIndex>,
     ) -> NodeIndex {
         let nodes = self.nodes(members);
-        let active = self.graph.all_of(Kind::Condition, "the active daemon survives", &nodes);
+        let active = self.graph.all_of(
+            Kind::Condition,
+            Phrase::new("the active daemon survives", "主守护进程幸存"),
+            &nodes,
+        );
         failover.map_or(active, |failover| {
-            self.graph.some_of(Kind::Condition, "either", 1, &[active, failover])
+            self.graph.some_of(Kind::Condition, Phrase::verbatim("either"), 1, &[active, failover])
         })
     }
 

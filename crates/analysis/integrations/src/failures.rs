@@ -3,6 +3,7 @@
 use hadr_check::Fault;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::StaticPhrase;
 
 use crate::graph::Kind;
 
@@ -39,7 +40,7 @@ impl Action {
         };
         let aimed = match victim {
             Victim::Selected(selector) => fault.with("target", *selector).with("pick", "first"),
-            Victim::Place(kind, name) => fault.with("target", format!("{}:{name}", kind.name())),
+            Victim::Place(kind, name) => fault.with("target", format!("{}:{name}", kind.noun())),
         };
         aimed.with("at", "10s")
     }
@@ -58,7 +59,7 @@ fn partition(from: &[&str], except: Option<&str>) -> Fault {
     }
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Selector(&'static str),
     FirstHost,
@@ -69,7 +70,7 @@ enum Target {
 pub struct Failure {
     /// Its position in reports, among the failures of all systems.
     pub rank: u16,
-    pub name: &'static str,
+    pub name: StaticPhrase,
     pub role: &'static str,
     unless_role: Option<&'static str>,
     target: Target,
@@ -79,7 +80,7 @@ pub struct Failure {
 impl Failure {
     pub(crate) const fn new(
         rank: u16,
-        name: &'static str,
+        name: StaticPhrase,
         role: &'static str,
         selector: &'static str,
         action: Action,
@@ -88,7 +89,7 @@ impl Failure {
     }
 
     /// The loss of the host of the role's first daemon.
-    pub(crate) const fn host_of(rank: u16, name: &'static str, role: &'static str) -> Failure {
+    pub(crate) const fn host_of(rank: u16, name: StaticPhrase, role: &'static str) -> Failure {
         Failure { rank, name, role, unless_role: None, target: Target::FirstHost, action: HOST }
     }
 
@@ -100,6 +101,11 @@ impl Failure {
     /// Skips clusters that have this role.
     pub(crate) const fn unless(self, role: &'static str) -> Failure {
         Failure { unless_role: Some(role), ..self }
+    }
+
+    /// Whether this failure kills the daemon that `other` is aimed at.
+    pub fn is_crash_of(&self, other: &Failure) -> bool {
+        self.action == CRASH && (self.role, self.target) == (other.role, other.target)
     }
 
     /// `None` if the failure does not apply.

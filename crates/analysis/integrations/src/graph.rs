@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_text::{Phrase, StaticPhrase};
 use petgraph::Direction::Incoming;
 use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The name in reports of a role that appears in the graph.
-pub fn role_label(role: &str) -> Option<&'static str> {
+pub fn role_label(role: &str) -> Option<StaticPhrase> {
     crate::role(role).map(|role| role.label)
 }
 
@@ -28,23 +29,27 @@ pub enum Kind {
 }
 
 impl Kind {
-    pub const fn name(self) -> &'static str {
+    /// The English noun is also the prefix of a fault's target.
+    pub const fn noun(self) -> StaticPhrase {
         match self {
-            Kind::Host => "host",
-            Kind::Rack => "rack",
-            Kind::Domain => "domain",
-            Kind::Site => "site",
-            Kind::Daemon => "daemon",
-            Kind::Quorum => "quorum",
-            Kind::Condition => "condition",
-            Kind::Service => "service",
+            Kind::Host => StaticPhrase::new("host", "主机"),
+            Kind::Rack => StaticPhrase::new("rack", "机架"),
+            Kind::Domain => StaticPhrase::new("domain", "故障域"),
+            Kind::Site => StaticPhrase::new("site", "站点"),
+            Kind::Daemon => StaticPhrase::new("daemon", "守护进程"),
+            Kind::Quorum => StaticPhrase::new("quorum", "多数派"),
+            Kind::Condition => StaticPhrase::new("condition", "条件"),
+            Kind::Service => StaticPhrase::new("service", "服务"),
         }
     }
 }
 
+/// What an import calls a failure domain, since it has one only for a node that runs containers.
+pub const NODE: StaticPhrase = StaticPhrase::new("node", "节点");
+
 pub struct Node {
     pub kind: Kind,
-    pub name: String,
+    pub name: Phrase,
     /// The number of its dependencies that it can lose.
     pub spare: usize,
     /// Set for a daemon.
@@ -62,13 +67,16 @@ pub struct Impact {
     pub node: NodeIndex,
     pub kind: Kind,
     pub name: String,
+    /// The name in both languages, in which that of a daemon differs.
+    #[serde(skip)]
+    pub label: Phrase,
     pub(crate) hosts: usize,
-    pub daemons: Vec<String>,
+    pub daemons: Vec<Phrase>,
     /// The roles of these daemons.
     #[serde(skip)]
     pub roles: BTreeSet<&'static str>,
     /// The services that stay down until an operator acts, if the active daemons were among these.
-    pub services: Vec<String>,
+    pub services: Vec<Phrase>,
     /// Whether this is the only rack or site.
     pub holds_everything: bool,
 }
@@ -84,19 +92,19 @@ impl Impact {
 
 impl DependencyGraph {
     /// Adds a node that needs all of `on`.
-    pub(crate) fn all_of(&mut self, kind: Kind, name: &str, on: &[NodeIndex]) -> NodeIndex {
+    pub(crate) fn all_of(&mut self, kind: Kind, name: Phrase, on: &[NodeIndex]) -> NodeIndex {
         self.some_of(kind, name, on.len(), on)
     }
 
     pub(crate) fn some_of(
         &mut self,
         kind: Kind,
-        name: &str,
+        name: Phrase,
         needed: usize,
         on: &[NodeIndex],
     ) -> NodeIndex {
         let spare = on.len().saturating_sub(needed);
-        let node = self.0.add_node(Node { kind, name: name.to_string(), spare, role: None });
+        let node = self.0.add_node(Node { kind, name, spare, role: None });
         for dependency in on {
             self.0.add_edge(node, *dependency, ());
         }
@@ -142,7 +150,8 @@ impl DependencyGraph {
             Impact {
                 node,
                 kind: *kind,
-                name: name.clone(),
+                name: name.english.clone(),
+                label: name.clone(),
                 hosts: hosts.len(),
                 daemons,
                 roles,

@@ -18,7 +18,7 @@ use hadr_scenario::warm_up::{Activation, CopyInterval};
 use hadr_scenario::{NegativeValue, Scenario};
 use hadr_status::View;
 use hadr_status::delivery::CopyFinder;
-use hadr_text::Phrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::NoteKind;
 use crate::causes::Cause;
@@ -149,7 +149,7 @@ pub struct Integration {
     pub client_keys: &'static [Keys],
     pub limits: Ranked<&'static [Limit]>,
     /// A prefix of service names, and the operator's name for the system behind them.
-    pub service_owners: &'static [Pair],
+    pub service_owners: &'static [(&'static str, StaticPhrase)],
     /// Programs whose names are not capitalised at the start of a sentence.
     pub lower_case_names: &'static [&'static str],
 }
@@ -235,13 +235,13 @@ pub(crate) enum Exemption {
 pub struct RoleInfo {
     pub(crate) name: &'static str,
     /// Its name in reports.
-    pub label: &'static str,
+    pub label: StaticPhrase,
     /// Whether a group without such servers uses those of the first group.
     pub(crate) is_shared: bool,
 }
 
 impl RoleInfo {
-    pub(crate) const fn new(name: &'static str, label: &'static str) -> RoleInfo {
+    pub(crate) const fn new(name: &'static str, label: StaticPhrase) -> RoleInfo {
         RoleInfo { name, label, is_shared: false }
     }
 

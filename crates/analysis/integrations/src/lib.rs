@@ -60,6 +60,7 @@ use hadr_import::Importer;
 
 use crate::integration::{Integration, RoleInfo, Service};
 
+pub use self::checks::CLIENT_ONLY;
 pub use self::checks::{check, check_families, check_with, observed, sole_servers};
 pub use self::kubernetes::import::LIVENESS_TIMEOUT;
 pub use self::note_kind::NoteKind;

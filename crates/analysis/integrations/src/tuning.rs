@@ -6,6 +6,7 @@
 use hadr_check::{CheckReport, Design};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
+use hadr_text::StaticPhrase;
 
 /// Settings that are changed together.
 pub struct Tuning {
@@ -16,8 +17,8 @@ pub struct Tuning {
     /// Each key, its usual value and the value for a target that needs more. A number is only ever
     /// lowered.
     pub keys: &'static [(&'static str, &'static str, &'static str)],
-    pub effect: &'static str,
-    pub caution: &'static str,
+    pub effect: StaticPhrase,
+    pub caution: StaticPhrase,
     /// The daemons that these values would take for failed after a shorter pause.
     pub pauses: &'static [Pause],
     /// Whether the values are safe for this cluster, given its findings.
@@ -37,8 +38,8 @@ impl Tuning {
         risk: 0,
         role: "",
         keys: &[],
-        effect: "",
-        caution: "",
+        effect: StaticPhrase::verbatim(""),
+        caution: StaticPhrase::verbatim(""),
         pauses: &[],
         is_allowed: |_, _| true,
         concerns: |_, _| true,
@@ -50,7 +51,7 @@ impl Tuning {
 /// Pauses of one daemon, such as those of a garbage collector, that show the price of a tuning.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Pause {
-    pub daemon: &'static str,
+    pub daemon: StaticPhrase,
     pub selector: &'static str,
     /// The role that may then fail over or exit.
     pub role: &'static str,

@@ -25,7 +25,7 @@ pub struct Note {
     /// The designs or applications that it concerns. Empty for the result as a whole.
     pub designs: Vec<String>,
     /// Set if it describes the runs of one disaster.
-    pub disaster: Option<String>,
+    pub disaster: Option<Phrase>,
     /// Whether it could change the user's decision. Only such notes are on the screen by default.
     pub affects_answer: bool,
     pub text: Phrase,
@@ -54,12 +54,17 @@ impl Notes {
     }
 
     /// The harm in some runs of one disaster that shows in neither the RTO nor the RPO.
-    pub fn of_runs(disaster: &str, records: &[Record]) -> Notes {
+    pub fn of_runs(disaster: &Phrase, records: &[Record]) -> Notes {
         harms::notes(records).map(|note| under(disaster, note)).collect()
     }
 
     /// All that qualifies the figures of one design under one disaster.
-    pub fn of_case(case: &Case, disaster: &str, targets: &Targets, registry: &Registry) -> Notes {
+    pub fn of_case(
+        case: &Case,
+        disaster: &Phrase,
+        targets: &Targets,
+        registry: &Registry,
+    ) -> Notes {
         let mut notes = Notes::of_runs(disaster, case.runs.records());
         notes.extend(case.scenario.iter().flat_map(|it| scenario::notes(it, registry)));
         notes.extend(full_recovery_miss(case, targets).map(|rto| {
@@ -113,8 +118,8 @@ impl Notes {
     }
 }
 
-fn under(disaster: &str, note: Note) -> Note {
-    Note { disaster: Some(disaster.to_owned()), ..note }
+fn under(disaster: &Phrase, note: Note) -> Note {
+    Note { disaster: Some(disaster.clone()), ..note }
 }
 
 /// A note that several designs share is listed once, with all their names.

@@ -2,6 +2,7 @@
 
 use hadr_campaign::Assessed;
 use hadr_campaign::assessment::Study;
+use hadr_text::Phrase;
 
 use super::deliveries::{severity, worst_lag};
 use super::{NoteKind, Notes};
@@ -17,8 +18,13 @@ impl Notes {
         let mut notes = Notes::default();
         for (at, cell) in cells.iter().enumerate() {
             let mut own = match &cases[at] {
-                Some(case) => Notes::of_case(case, &cell.disaster, &study.targets, &study.registry),
-                None => Notes::of_runs(&cell.disaster, &simulated.records[at]),
+                Some(case) => Notes::of_case(
+                    case,
+                    &Phrase::verbatim(&cell.disaster),
+                    &study.targets,
+                    &study.registry,
+                ),
+                None => Notes::of_runs(&Phrase::verbatim(&cell.disaster), &simulated.records[at]),
             };
             // A cell without faults has no case, and one of another release has no scenario there.
             if cases[at].as_ref().is_none_or(|case| case.scenario.is_none()) {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use hadr_campaign::assessment::{Confidence, TargetVerdict, Targets};
 use hadr_recovery::basis::PhaseKind;
 use hadr_recovery::{FailureClass, Figure, Seconds};
+use hadr_text::Phrase;
 use serde::Serialize;
 
 use crate::Disaster;
@@ -27,7 +28,7 @@ const FOR_NAMENODES: [&str; 2] = ["journalnode", "zookeeper"];
 pub enum Gap {
     Misses {
         /// As `hadr assess` names it.
-        failure: String,
+        failure: Phrase,
         class: FailureClass,
         measure: Measure,
         figure: Figure,

@@ -14,6 +14,7 @@ use hadr_integrations::fault_coverage::pessimistic_warnings;
 use hadr_notes::{Note, NoteKind, Notes};
 use hadr_recovery::RecoveryModel;
 use hadr_scenario::{Diagnostic, Document, FileReader, Scenario, Vocabulary, load};
+use hadr_text::Phrase;
 
 use crate::Disaster;
 use crate::arithmetic::{COPY_INTERVALS, Variant};
@@ -184,7 +185,7 @@ impl<'a> Simulator<'a> {
             let mut case = self.case(part, &design, name)?;
             pessimistic.extend(case.scenario.iter().flat_map(|it| pessimistic_warnings(it)));
             case.runs = self.runs[&(part.identity().design.clone(), name, first_seed)].clone();
-            let disaster = &self.disasters[&name].name;
+            let disaster = &Phrase::verbatim(&self.disasters[&name].name);
             notes.extend(Notes::of_case(&case, disaster, &Targets::default(), registry));
         }
 

@@ -69,9 +69,10 @@ impl RecoveryModel {
         (is_kept && !self.failure.restores_files && self.has_missed_files(service)).then(|| {
             let name = service.mention();
             phrase!(
-                "a snapshot or the trash may hold the deleted files of {name}, but the disaster has \
-                 no hdfs-restore-written command",
-                "快照或回收站中可能还有{name}被删除的文件，但该灾难没有 hdfs-restore-written 命令", name,
+                "a snapshot or the trash may hold the deleted files of {name}, but the disaster \
+                 has no hdfs-restore-written command",
+                "快照或回收站中可能还有{name}被删除的文件，但该灾难没有 hdfs-restore-written 命令",
+                name,
             )
         })
     }

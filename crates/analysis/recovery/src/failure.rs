@@ -6,6 +6,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_faults::{End, Fault, Group, Kind};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::{DataDamage, Scenario, corruption_delay};
+use hadr_text::Phrase;
 use serde::Serialize;
 
 use crate::facts::rows;
@@ -39,6 +40,19 @@ impl FailureClass {
             Self::Partition => "partition",
             Self::Logical => "logical",
         }
+    }
+
+    /// For example `rack failures`.
+    pub fn plural(self) -> Phrase {
+        let chinese = match self {
+            Self::Host => "主机故障",
+            Self::Rack => "机架故障",
+            Self::Site => "站点故障",
+            Self::Region => "区域故障",
+            Self::Partition => "网络分区故障",
+            Self::Logical => "逻辑错误类故障",
+        };
+        Phrase::new(format!("{} failures", self.name()), chinese)
     }
 
     /// Whether at least one whole site fails.

@@ -44,6 +44,11 @@ impl Phrase {
         Phrase::new(text.clone(), text)
     }
 
+    /// The user's own words, such as a container's name, which Chinese sets off as code.
+    pub fn quoted(words: &str) -> Phrase {
+        Phrase::new(words, format!("`{words}`"))
+    }
+
     /// A duration as [`crate::rounded`] formats it.
     pub fn rounded(duration: SimDuration) -> Phrase {
         Phrase::duration(crate::rounded(duration))
@@ -74,6 +79,12 @@ impl Phrase {
     /// Joins phrases with commas.
     pub fn list(items: impl IntoIterator<Item = Phrase>) -> Phrase {
         Phrase::join(items, ", ", "、")
+    }
+
+    /// Applies the same change to the text in each language.
+    #[must_use]
+    pub fn map(&self, change: impl Fn(&str) -> String) -> Phrase {
+        Phrase::new(change(&self.english), change(&self.chinese))
     }
 
     pub fn in_language(&self, language: Language) -> &str {
@@ -107,6 +118,11 @@ impl StaticPhrase {
     pub const fn new(english: &'static str, chinese: &'static str) -> StaticPhrase {
         StaticPhrase { english, chinese }
     }
+
+    /// Text that is the same in both languages, such as the name of a product.
+    pub const fn verbatim(text: &'static str) -> StaticPhrase {
+        StaticPhrase::new(text, text)
+    }
 }
 
 impl fmt::Display for StaticPhrase {
@@ -118,6 +134,12 @@ impl fmt::Display for StaticPhrase {
 impl Serialize for StaticPhrase {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.english.serialize(serializer)
+    }
+}
+
+impl PartialEq<StaticPhrase> for Phrase {
+    fn eq(&self, other: &StaticPhrase) -> bool {
+        (self.english.as_str(), self.chinese.as_str()) == (other.english, other.chinese)
     }
 }
 

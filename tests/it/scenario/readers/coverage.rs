@@ -30,7 +30,8 @@ fn file_names_reveal_services_unless_the_files_are_empty() {
     ])
     .unwrap();
     let services = checked.import.coverage.unassessed.iter();
-    let services = Vec::from_iter(services.map(|it| (&*it.name, it.is_dependency, &*it.file)));
+    let services =
+        Vec::from_iter(services.map(|it| (&*it.name.english, it.is_dependency, &*it.file)));
     let expected =
         [("Ranger", true, "ranger-hdfs-security.xml"), ("Oozie", false, "oozie-site.xml")];
     assert_eq!(services, expected);

@@ -135,7 +135,12 @@ impl Checked {
     }
 
     fn unassessed(&self) -> Vec<&str> {
-        self.import.coverage.unassessed.iter().map(|service| service.name.as_str()).collect()
+        self.import
+            .coverage
+            .unassessed
+            .iter()
+            .map(|service| service.name.english.as_str())
+            .collect()
     }
 
     /// Each role with assumed servers, and their number.

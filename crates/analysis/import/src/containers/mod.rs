@@ -25,6 +25,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use dns::Directory;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos};
 use hadr_scenario::syntax::source::FileReader;
+use hadr_text::{Phrase, StaticPhrase};
 use loader::{Loader, Text};
 pub use origins::NEXT_FILE;
 pub(crate) use origins::Origins;
@@ -137,9 +138,9 @@ pub struct ContainerFacts {
     /// The services that are not imported, by their label and file.
     pub(crate) unread: BTreeMap<(String, String), UnreadContainer>,
     /// What is assumed about the hosts of the imported containers.
-    placement: Option<&'static str>,
+    placement: Option<StaticPhrase>,
     /// The same for the others, which count only if the settings name them.
-    placement_of_others: Option<&'static str>,
+    placement_of_others: Option<StaticPhrase>,
     /// The role and host of each server that the settings need, but that no container runs.
     pub unseen: Vec<(&'static str, String)>,
     pub node_managers: Vec<(String, SourcePos)>,
@@ -152,7 +153,7 @@ impl ContainerFacts {
         &self,
         inventory: &Inventory,
         facts: &Facts,
-    ) -> Option<&'static str> {
+    ) -> Option<StaticPhrase> {
         let mut others =
             inventory.other_facts.iter().filter(|it| it.role == Container::UNKNOWN_ROLE);
         let names_others = others.any(|fact| fact.fate == Fate::Merged);
@@ -252,28 +253,34 @@ impl Expansion {
             let product = unread::product_of_kind(kind);
             let reason = match product {
                 Some(product) => product.why_unread(),
-                None => "it shows no daemon or setting that hadr reads".to_string(),
+                None => Phrase::new(
+                    "it shows no daemon or setting that hadr reads",
+                    "其中没有 hadr 能读取的守护进程或配置",
+                ),
             };
-            let entry = unassessed::service(label, &place.file, Some(place.line));
+            let entry = unassessed::service(Phrase::quoted(label), &place.file, Some(place.line));
             let entry = UnassessedService { is_container: product.is_none(), ..entry };
             let is_server = product.is_some_and(|it| !it.may_serve_others());
-            entry.because(&reason, if is_server { Bearing::Findings } else { Bearing::None })
+            entry.because(reason, if is_server { Bearing::Findings } else { Bearing::None })
         });
         containers.chain(self.omissions.iter().cloned()).collect()
     }
 
     fn omit_alternative(&mut self, file: &ContainerFile) {
-        let reason = "Compose does not read it by default; pass it as a path to check it";
+        let reason = Phrase::new(
+            "Compose does not read it by default; pass it as a path to check it",
+            "Compose 默认不读取它，如需检查，请把它作为路径传入",
+        );
         self.omit(
             &Place::start_of(&file.path),
-            &format!("file {}", file.path),
+            unassessed::file_label(&file.path),
             reason,
             Bearing::None,
         );
     }
 
     /// Lists something as not assessed, which unlike a note appears in the headline.
-    pub fn omit(&mut self, place: &Place, name: &str, reason: &str, bearing: Bearing) {
+    pub fn omit(&mut self, place: &Place, name: Phrase, reason: Phrase, bearing: Bearing) {
         let entry = unassessed::service(name, &place.file, Some(place.line));
         self.omissions.push(entry.because(reason, bearing));
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::{Phrase, phrase};
 
 use super::dns::{Directory, hosts_in, is_own_address};
 use super::loader::{Loader, Text, normalise};
@@ -228,9 +229,17 @@ impl<'a> Output<'a> {
         let note =
             "the simulation keeps data across restarts, but a replaced container loses it in";
         self.remark(place, note, label);
-        let name = format!("data loss in {label} (no volume)");
+        let name = phrase!("data loss in {label} (no volume)", "`{label}` 的数据丢失（没有卷）");
         // It is a critical finding already.
-        self.expansion.omit(place, &name, "the simulation keeps the data", Bearing::None);
+        self.expansion.omit(
+            place,
+            name,
+            Phrase::new(
+                "the simulation keeps the data",
+                "容器没有卷，被替换时会丢失数据，而仿真保留了数据",
+            ),
+            Bearing::None,
+        );
     }
 
     /// Notes settings that hadr cannot see.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::StaticPhrase;
 
 use super::Container;
 use super::document::Node;
@@ -60,15 +61,15 @@ pub enum Platform {
 
 impl Platform {
     /// What is assumed about the containers' machines, in short and as a note.
-    pub(crate) const fn placement(self) -> Option<(&'static str, &'static str)> {
+    pub(crate) const fn placement(self) -> Option<(StaticPhrase, &'static str)> {
         match self {
             Platform::Detached => None,
             Platform::Compose => Some((
-                "each container has its own host",
+                StaticPhrase::new("each container has its own host", "每个容器独占一台主机"),
                 "assuming a host for each container; on one Docker host, they all fail together",
             )),
             Platform::Kubernetes => Some((
-                "each pod has its own node",
+                StaticPhrase::new("each pod has its own node", "每个 Pod 独占一个节点"),
                 "assuming a node for each pod; probes and rescheduling are not simulated",
             )),
         }

@@ -1,5 +1,6 @@
 //! What can still be told about a container that no image reader has imported.
 
+use hadr_text::{Phrase, phrase};
 use std::fmt;
 
 use super::service::{Service, Value, assignment, plain_name, split_words};
@@ -25,10 +26,11 @@ impl Product {
         ["MySQL", "PostgreSQL", "HAProxy", "keepalived"].contains(&self.name)
     }
 
-    pub(crate) fn why_unread(&self) -> String {
+    pub(crate) fn why_unread(&self) -> Phrase {
         let name = self.name;
-        format!(
-            "it runs {name}, but its settings are not read; pass the files that its daemon reads"
+        phrase!(
+            "it runs {name}, but its settings are not read; pass the files that its daemon reads",
+            "它运行 {name}，但其配置未被读取；请传入其守护进程读取的文件",
         )
     }
 }

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
+use hadr_text::{Phrase, phrase};
 
 use super::copies::Usage;
-use super::recognise::UNRELATED;
+use super::recognise::{EMPTY, UNRELATED};
 use super::select::{Candidate, inactive_content};
 use super::{Discovery, Found, prose, recognise};
 use crate::containers::unread::mentions_product;
@@ -83,19 +84,24 @@ impl Discovery {
     }
 
     fn leave_out(&mut self, file: &ContainerFile, error: &Diagnostic) {
-        self.set_reason(&file.path, "cannot be imported; see the notes");
+        self.set_reason(
+            &file.path,
+            Phrase::new(
+                "cannot be imported; see the notes",
+                "无法导入，可用 `hadr import` 查看原因",
+            ),
+        );
         let is_unrelated = file.text.as_ref().is_ok_and(|text| !mentions_product(text));
         let bearing = if is_unrelated { Bearing::None } else { Bearing::Findings };
-        let reason = format!(
-            "it cannot be imported ({}:{}: {}); correct that, or pass only the other files",
-            error.file,
-            error.line.max(1),
-            error.claim
+        let (place, claim) = (format!("{}:{}", error.file, error.line.max(1)), &error.claim);
+        let reason = phrase!(
+            "it cannot be imported ({place}: {claim}); correct that, or pass only the other files",
+            "它无法导入，错误位于 {place}；请更正，或只传入其他文件",
         );
-        self.unassessed.push(unassessed::file(&file.path, &reason, bearing));
+        self.unassessed.push(unassessed::file(&file.path, reason, bearing));
     }
 
-    fn set_reason(&mut self, path: &str, reason: &str) {
+    fn set_reason(&mut self, path: &str, reason: Phrase) {
         self.skipped.retain(|file| file.path != path);
         self.skip(path, reason);
     }
@@ -141,7 +147,10 @@ impl Discovery {
             if file.flag == HDFS_SITE && !is_read && inactive.is_none() {
                 self.add_copy(&file, Usage::Last);
             }
-            self.skip(&file.path, "the containers' settings are used instead");
+            self.skip(
+                &file.path,
+                Phrase::new("the containers' settings are used instead", "改用了容器的配置"),
+            );
         }
         for file in candidates.iter().filter(|file| file.flag == ENV_FILE) {
             expansion.mark_as_read(&file.path, &property_lines(&file.path, &file.text));
@@ -153,14 +162,17 @@ impl Discovery {
         }
         let unassessed = expansion.unassessed(|path| entries.contains_key(path));
         self.unassessed.extend(unassessed.iter().cloned());
-        let names = Vec::from_iter(unassessed.iter().map(|service| &service.name));
+        let names = Vec::from_iter(unassessed.iter().map(|service| &service.name.english));
         let reason = match is_empty && !names.is_empty() {
-            true => format!("{NO_SETTINGS} {}", name_list(&names, 200)),
-            false => "no container is imported from it".to_string(),
+            true => {
+                let listed = name_list(&names, 200);
+                phrase!("{NO_SETTINGS} {listed}", "其中的容器没有 hadr 能读取的配置")
+            }
+            false => Phrase::new("no container is imported from it", "没有从中导入任何容器"),
         };
         for path in paths.iter().filter(|path| candidates.iter().all(|it| it.path != **path)) {
             let omitted = expansion.omissions.iter().find(|it| it.file == *path && !is_empty);
-            self.set_reason(path, omitted.map_or(&reason, |it| &it.reason));
+            self.set_reason(path, omitted.map_or(&reason, |input| &input.reason).clone());
         }
         self.notes
             .extend(expansion.errors.iter().map(|error| format!("{error} (so it is skipped)")));
@@ -206,8 +218,8 @@ impl Discovery {
                     candidates.push(Candidate { path, flag, text, is_given: false });
                 }
                 // Another entry may include it.
-                (None, Err(UNRELATED | prose::REASON | "empty")) => {}
-                (None, Err(reason)) => self.skip(&file.path, reason),
+                (None, Err(UNRELATED | prose::REASON | EMPTY)) => {}
+                (None, Err(reason)) => self.skip(&file.path, reason.into()),
             }
             self.contents.extend(file.text.map(|text| (file.path, text.into_bytes())));
         }

@@ -16,6 +16,7 @@ use copies::{CheckedCopy, FileCopy};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
+use hadr_text::{Phrase, phrase};
 pub use recognise::is_scenario;
 use select::Candidate;
 
@@ -51,7 +52,7 @@ pub trait FolderReader: FileReader {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SkippedFile {
     pub path: String,
-    pub reason: String,
+    pub reason: Phrase,
 }
 
 /// The result of [`import_paths`].
@@ -133,9 +134,12 @@ fn import_without_strays(
     const DOUBTFUL_MAX: usize = 16;
     let import_without = |strays: &BTreeSet<&String>| {
         let mut discovery = discovery.clone();
-        let reason = "its name is not that of a configuration file, and the other files disagree";
+        let reason = Phrase::new(
+            "its name is not that of a configuration file, and the other files disagree",
+            "其名称不像配置文件，且与其他文件不一致",
+        );
         for path in strays {
-            discovery.skip(path, reason);
+            discovery.skip(path, reason.clone());
             discovery.notes.push(format!("{path}: skipped, because {reason}"));
         }
         let others = candidates.iter().filter(|file| !strays.contains(&file.path));
@@ -191,14 +195,17 @@ fn import_found(
     inputs.notes = notes;
     let found_flags = Vec::from_iter(inputs.flags().map(|(flag, _)| flag));
     let found = Found { contents, reader };
-    let others =
-        skipped.iter().filter(|it| [recognise::UNRELATED, recognise::IDLE].contains(&&*it.reason));
+    let others = skipped
+        .iter()
+        .filter(|file| file.reason == recognise::UNRELATED || file.reason == recognise::IDLE);
     let others = others.map(|file| &*file.path);
     inputs.scripted = crate::discover::scripts::scripted_keys(&systems, others.clone(), &found);
     inputs.unassessed = unassessed::in_files(others, &found);
     inputs.unassessed.extend(unassessed);
     // A dangling link hides nothing if the cluster's one file of that kind has been found.
-    for entry in inputs.unassessed.iter_mut().filter(|it| it.reason.starts_with(BROKEN_LINK)) {
+    for entry in
+        inputs.unassessed.iter_mut().filter(|input| input.reason.english.starts_with(BROKEN_LINK))
+    {
         let kind = recognise::by_name(&systems, &entry.file).and_then(|flag| systems.file(flag));
         if kind.is_some_and(|kind| !kind.is_combined && found_flags.contains(&kind.flag.name)) {
             entry.bearing = Bearing::None;
@@ -331,8 +338,12 @@ impl Discovery {
             Ok(_) if !is_given && recognise::has_other_extension(systems, path) => {
                 recognise::UNRELATED.into()
             }
-            Ok(bytes) if is_given && is_scenario(path, bytes) => "a scenario".into(),
-            Ok(bytes) if archive::is_archive(bytes) => "an archive; pass it as a path".into(),
+            Ok(bytes) if is_given && is_scenario(path, bytes) => {
+                Phrase::new("a scenario", "场景文件")
+            }
+            Ok(bytes) if archive::is_archive(bytes) => {
+                Phrase::new("an archive; pass it as a path", "压缩包，请把它作为路径传入")
+            }
             Ok(bytes) => match text::check_size(path, bytes) {
                 Err(error) if is_needed || is_given => return Err(error),
                 Err(error) => self.unreadable(path, &error.claim),
@@ -348,24 +359,32 @@ impl Discovery {
                 }
             },
         };
-        self.skip(path, &reason);
+        self.skip(path, reason);
         Ok(None)
     }
 
     /// Lists a file that could not be opened, if it may be configuration. Returns `reason`.
-    fn unreadable(&mut self, path: &str, reason: &str) -> String {
+    fn unreadable(&mut self, path: &str, reason: &str) -> Phrase {
+        // The system and the decoders word their errors only in English.
+        let chinese = if reason == BROKEN_LINK { "失效的符号链接" } else { "无法读取" };
+        let reason = Phrase::new(reason, chinese);
+
         // Large files of these two formats are usually data.
         let is_data = path.ends_with(".json") || path.ends_with(".xml");
         let may_be_settings = recognise::has_settings_extension(path) && !is_data;
         if may_be_settings || recognise::by_name(&self.systems, path).is_some() {
-            let remedy = format!("{reason}; make it readable, or move it away");
-            self.unassessed.push(unassessed::file(path, &remedy, Bearing::Findings));
+            let remedy = phrase!(
+                "{reason}; make it readable, or move it away",
+                "{reason}；请使其可读，或把它移走",
+                reason
+            );
+            self.unassessed.push(unassessed::file(path, remedy, Bearing::Findings));
         }
-        reason.to_string()
+        reason
     }
 
-    fn skip(&mut self, path: &str, reason: &str) {
-        self.skipped.push(SkippedFile { path: path.to_string(), reason: reason.to_string() });
+    fn skip(&mut self, path: &str, reason: Phrase) {
+        self.skipped.push(SkippedFile { path: path.to_string(), reason });
     }
 
     fn nothing_found(&self, path: &str) -> Diagnostic {
@@ -374,7 +393,8 @@ impl Discovery {
                         Cloudera Manager deployment"
             .to_string();
         // The user has passed a container file already, so asking for one would not help.
-        if self.skipped.iter().any(|file| file.reason.starts_with(containers::NO_SETTINGS)) {
+        if self.skipped.iter().any(|file| file.reason.english.starts_with(containers::NO_SETTINGS))
+        {
             hint = "pass the files that the containers' daemons read, such as my.cnf or \
                     patroni.yml; `docker cp` copies one from a running container"
                 .to_string();

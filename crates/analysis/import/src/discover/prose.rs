@@ -3,8 +3,10 @@
 use super::recognise::{has_settings_extension, is_named};
 use super::scripts::is_build_file;
 use crate::formats::text;
+use hadr_text::StaticPhrase;
 
-pub(super) const REASON: &str = "a document, not a server's configuration";
+pub(super) const REASON: StaticPhrase =
+    StaticPhrase::new("a document, not a server's configuration", "是文档，不是服务器的配置");
 
 const EXTENSIONS: [&str; 6] = [".md", ".markdown", ".rst", ".adoc", ".org", ".ipynb"];
 const NAMES: [&str; 9] =

@@ -4,6 +4,7 @@
 //! it. A list of workers also needs a telling name, since other host lists look the same.
 
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
+use hadr_text::StaticPhrase;
 
 use super::prose;
 use super::select::Candidate;
@@ -23,8 +24,11 @@ const OTHER_EXTENSIONS: [&str; 27] = [
     "mmd", "drawio",
 ];
 
-pub(super) const UNRELATED: &str = "not a file that hadr reads";
-pub(super) const IDLE: &str = "no settings that hadr reads";
+pub(super) const UNRELATED: StaticPhrase =
+    StaticPhrase::new("not a file that hadr reads", "不是 hadr 读取的文件");
+pub(super) const EMPTY: StaticPhrase = StaticPhrase::new("empty", "空文件");
+pub(super) const IDLE: StaticPhrase =
+    StaticPhrase::new("no settings that hadr reads", "没有 hadr 读取的配置");
 
 /// What a file looks like, before its kind is known.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -101,17 +105,20 @@ pub fn is_named(path: &str, words: &[&str]) -> bool {
 }
 
 /// Why the name suggests that the file is not in use, if it does.
-pub(super) fn inactive_reason(systems: &Systems, path: &str) -> Option<&'static str> {
+pub(super) fn inactive_reason(systems: &Systems, path: &str) -> Option<StaticPhrase> {
     let ends = |ends: &[&str]| ends.iter().any(|end| path.ends_with(end));
     let backups = ["bak", "backup", "old", "orig", "rpmnew", "rpmsave", "dpkg"];
     if rendered_path(path).is_some() {
-        Some("an unrendered template")
+        Some(StaticPhrase::new("an unrendered template", "未渲染的模板"))
     } else if ends(&["~", "-default.xml", ".example", ".sample", "_sample.cfg"])
         || is_named(path, &backups) && by_name(systems, path).is_none()
     {
-        Some("a backup or sample")
+        Some(StaticPhrase::new("a backup or sample", "备份或示例文件"))
     } else {
-        file_name(path).contains(".cfg.dynamic").then_some("not named by dynamicConfigFile")
+        file_name(path).contains(".cfg.dynamic").then_some(StaticPhrase::new(
+            "not named by dynamicConfigFile",
+            "未被 dynamicConfigFile 引用",
+        ))
     }
 }
 
@@ -143,7 +150,7 @@ pub(super) fn kind(
     path: &str,
     text: &str,
     is_given: bool,
-) -> Result<FileFlag, &'static str> {
+) -> Result<FileFlag, StaticPhrase> {
     if is_document(systems, path, text) {
         return Err(prose::REASON);
     }
@@ -172,7 +179,7 @@ fn apparent_kind(
     path: &str,
     text: &str,
     is_given: bool,
-) -> Result<FileFlag, &'static str> {
+) -> Result<FileFlag, StaticPhrase> {
     let sample = Sample { path, text, is_given, syntax: syntax(path, text, is_given) };
     if let Some(flag) = by_name(systems, path) {
         let is_idle = systems.file(flag).is_some_and(|kind| (kind.is_idle)(&sample));
@@ -182,7 +189,7 @@ fn apparent_kind(
         return Ok(flag);
     }
     let lists_hosts = match sample.syntax {
-        Syntax::Empty => return Err("empty"),
+        Syntax::Empty => return Err(EMPTY),
         Syntax::Xml => text.contains("<topology>") && text.contains("<node"),
         Syntax::Lines => is_host_table(path, text, is_given),
         Syntax::Binary | Syntax::Json | Syntax::Script | Syntax::Yaml => false,

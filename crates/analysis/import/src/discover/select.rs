@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use super::Discovery;
 use super::copies::{FileCopy, Usage};
@@ -57,16 +58,26 @@ pub(super) fn main_folder<'a>(systems: &Systems, files: &'a [Candidate]) -> Opti
 }
 
 /// Why the content shows that a file is not a host's own configuration, if it does.
-pub(super) fn inactive_content(file: &Candidate) -> Option<&'static str> {
+pub(super) fn inactive_content(file: &Candidate) -> Option<StaticPhrase> {
     let is_default_list = || read_workers(0, &file.text).iter().all(|(host, _)| is_loopback(host));
     if text::is_xml(&file.text) && properties(&file.text).is_empty() && !file.text.contains("href")
     {
-        Some("no settings that hadr reads")
+        Some(super::recognise::IDLE)
     } else if [WORKERS, REGIONSERVERS].contains(&file.flag) && is_default_list() {
-        Some("the default list, which names no host")
+        Some(StaticPhrase::new(
+            "the default list, which names no host",
+            "默认列表，没有列出任何主机",
+        ))
     } else {
-        file.text.lines().find_map(templates::find).map(|_| "an unrendered template")
+        file.text
+            .lines()
+            .find_map(templates::find)
+            .map(|_| StaticPhrase::new("an unrendered template", "未渲染的模板"))
     }
+}
+
+fn used_instead(path: &str) -> Phrase {
+    phrase!("{path} is used instead", "改用 {path}")
 }
 
 /// Whether a key that a copy lacks has its default on that host. A worker's or a client's site file
@@ -103,17 +114,17 @@ impl Discovery {
                 })
         };
         self.drop_if(&mut files, |file| {
-            inactive_reason(systems, &file.path).filter(|_| !is_kept(file)).map(String::from)
+            inactive_reason(systems, &file.path).filter(|_| !is_kept(file)).map(Phrase::from)
         });
         self.drop_if(&mut files, |file| {
-            systems.iter().find_map(|system| (system.dismiss)(file, all)).map(String::from)
+            systems.iter().find_map(|system| (system.dismiss)(file, all)).map(Phrase::from)
         });
         let given = files.extract_if(.., |file| file.is_given).map(|file| file.path.as_str());
         let given = Vec::from_iter(given.chain(flagged.iter().copied()));
         if !systems.file(flag).is_some_and(|kind| kind.is_combined) {
             match given.iter().find(|path| !flag.is_repeatable || by_name(systems, path).is_some())
             {
-                Some(path) => self.drop_if(&mut files, |_| Some(format!("{path} is used instead"))),
+                Some(path) => self.drop_if(&mut files, |_| Some(used_instead(path))),
                 None => self.drop_other_copies(&mut files, all)?,
             }
         } else if [MY_CNF, PATRONI_YML, IMPALA_FLAGS].contains(&flag) {
@@ -149,7 +160,7 @@ impl Discovery {
             (kind, is_elsewhere, is_outdated, Reverse(file.text.len()), file.text.clone())
         };
         let best = files.iter().copied().min_by_key(rank).expect("there are two");
-        let (own, used) = (identity(best), format!("{} is used instead", best.path));
+        let (own, used) = (identity(best), used_instead(&best.path));
         self.drop_if(files, |file| (is_standard(best) && !is_standard(file)).then(|| used.clone()));
         let is_foreign = |file: &&&Candidate| {
             let other = identity(file);
@@ -169,19 +180,25 @@ impl Discovery {
         for file in files.extract_if(.., |file| !is_used(file)) {
             let is_outdated = file_name(&file.path) == "slaves" && own_name == "workers";
             let reason = match inactive_content(file) {
-                Some(reason) => reason.to_string(),
+                Some(reason) => reason.into(),
                 None if is_outdated => used.clone(),
-                None if !seen.insert(&file.text) => "the same as another copy".to_string(),
+                None if !seen.insert(&file.text) => {
+                    Phrase::new("the same as another copy", "与另一份副本相同")
+                }
                 None => {
                     let usage = match is_complete(file, all) {
                         true => Usage::Instead(best.path.clone()),
                         false => Usage::Last,
                     };
                     self.add_copy(file, usage);
-                    format!("a copy that is only checked; {} is simulated", best.path)
+                    let simulated = &best.path;
+                    phrase!(
+                        "a copy that is only checked; {simulated} is simulated",
+                        "仅作检查的副本；仿真采用的是 {simulated}"
+                    )
                 }
             };
-            self.skip(&file.path, &reason);
+            self.skip(&file.path, reason);
         }
         Ok(())
     }
@@ -213,8 +230,8 @@ impl Discovery {
     fn drop_if(
         &mut self,
         files: &mut Vec<&Candidate>,
-        reason: impl Fn(&Candidate) -> Option<String>,
+        reason: impl Fn(&Candidate) -> Option<Phrase>,
     ) {
-        files.retain(|file| reason(file).map(|reason| self.skip(&file.path, &reason)).is_none());
+        files.retain(|file| reason(file).map(|reason| self.skip(&file.path, reason)).is_none());
     }
 }

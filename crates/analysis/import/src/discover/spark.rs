@@ -5,6 +5,7 @@ use super::recognise::is_named;
 use super::select::Candidate;
 use crate::hadoop::flags::{CORE_SITE, HDFS_SITE, WORKERS};
 use crate::importer::display::file_name;
+use hadr_text::Phrase;
 
 /// Whether a folder is one such as `spark/conf/`, `spark-3.5.1/conf/` or `conf/spark/`.
 fn is_sparks_folder(folder: &str) -> bool {
@@ -45,7 +46,13 @@ impl Discovery {
         let foreign = lists().filter(|it| !it.is_given && is_near_spark(it) && !is_hadoops(it));
         for path in Vec::from_iter(foreign.map(|list| list.path.clone())) {
             candidates.retain(|file| file.path != path);
-            self.skip(&path, "it lists Spark's workers; pass it with --workers if it is Hadoop's");
+            self.skip(
+                &path,
+                Phrase::new(
+                    "it lists Spark's workers; pass it with --workers if it is Hadoop's",
+                    "它列出的是 Spark 的工作节点；若是 Hadoop 的，请用 --workers 传入",
+                ),
+            );
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Their daemons would be simulated with the defaults, or not at all.
 
 use hadr_scenario::syntax::source::FileReader;
+use hadr_text::Phrase;
 
 use super::SkippedFile;
 use super::recognise::{by_name, rendered_path};
@@ -27,7 +28,10 @@ pub(super) fn without_result(
         let has_expression = |text: String| text.lines().any(|it| templates::find(it).is_some());
         let is_missed =
             inputs.paths(&flag).is_empty() && text::read(path, reader).is_ok_and(has_expression);
-        let reason = "it is an unrendered template; pass the rendered file too";
+        let reason = Phrase::new(
+            "it is an unrendered template; pass the rendered file too",
+            "它是未渲染的模板，请一并传入渲染后的文件",
+        );
         is_missed.then(|| unassessed::file(path, reason, Bearing::Findings))
     };
     skipped.iter().filter_map(entry).collect()

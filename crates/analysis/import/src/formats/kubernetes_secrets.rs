@@ -1,9 +1,13 @@
 //! Recognises Kubernetes Secrets, whose contents must never reach a scenario or a message.
 
 use super::text;
+use hadr_text::StaticPhrase;
 
 /// Why a file of Secrets is skipped.
-pub(crate) const NOT_READ: &str = "a Kubernetes Secret, which hadr does not read";
+pub(crate) const NOT_READ: StaticPhrase = StaticPhrase::new(
+    "a Kubernetes Secret, which hadr does not read",
+    "Kubernetes Secret，hadr 不会读取它",
+);
 /// Fields that hold secrets whatever the `kind` beside them, which a fragment may lack. The last is
 /// the section of a `kustomization.yaml` whose literals become a Secret.
 pub(crate) const SECRET_FIELDS: [&str; 3] = ["stringData", "encryptedData", "secretGenerator"];

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::SourcePos;
+use hadr_text::Phrase;
 
 use crate::containers::restarts::Restart;
 use crate::hadoop::{DATANODE, DATANODES_MAX, ZKFC};
@@ -76,7 +77,7 @@ pub struct Cluster {
     /// The load balancers that clients reach through a virtual IP.
     pub behind_vip: Vec<&'static str>,
     /// The services that are known to be left out, by name.
-    pub unassessed: Vec<(SourcePos, String)>,
+    pub unassessed: Vec<(SourcePos, Phrase)>,
     /// The parts of the imported systems that are left out.
     pub(crate) omissions: Vec<Omission>,
     /// The lines that show a danger which no setting of a model expresses, and its rule's ID.
@@ -85,8 +86,8 @@ pub struct Cluster {
 
 pub(crate) struct Omission {
     pub(crate) place: SourcePos,
-    pub(crate) name: String,
-    pub(crate) reason: String,
+    pub(crate) name: Phrase,
+    pub(crate) reason: Phrase,
     pub(crate) bearing: Bearing,
 }
 
@@ -102,8 +103,8 @@ impl Cluster {
     }
 
     /// Lists a part of an imported system as not assessed. Unlike a note, this prevents a pass.
-    pub fn omit(&mut self, place: SourcePos, name: &str, reason: &str, bearing: Bearing) {
-        self.omissions.push(Omission { place, name: name.into(), reason: reason.into(), bearing });
+    pub fn omit(&mut self, place: SourcePos, name: Phrase, reason: Phrase, bearing: Bearing) {
+        self.omissions.push(Omission { place, name, reason, bearing });
     }
 
     /// The host of each process with `role`, in numbering order.

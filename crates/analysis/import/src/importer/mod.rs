@@ -17,6 +17,7 @@ use cluster::Cluster;
 use draft::Draft;
 use hadr_core::engine::config::Key;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::StaticPhrase;
 use inputs::{FileFlag, HOSTS, INVENTORY};
 use pasting::PasteRule;
 
@@ -37,7 +38,7 @@ pub struct Importer {
     /// The kind of a file without a standard name. Later importers are asked first.
     pub recognise: fn(&Sample<'_>) -> Option<FileFlag>,
     /// Why a file of any kind is not in use, given all files that were found.
-    pub dismiss: fn(&Candidate, &[Candidate]) -> Option<&'static str>,
+    pub dismiss: fn(&Candidate, &[Candidate]) -> Option<StaticPhrase>,
     pub images: &'static [Images],
     pub operator: Option<Operator>,
     /// The kinds of custom resource that show a file to be a manifest, by their start.

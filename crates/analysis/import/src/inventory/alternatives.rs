@@ -1,5 +1,6 @@
 //! The other plausible values of a guess, as lines of the inventory file.
 
+use hadr_text::{Phrase, phrase};
 use std::collections::BTreeMap;
 
 use super::Need;
@@ -16,7 +17,7 @@ const DATANODES: usize = 3;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alternative {
     /// Follows "with" in a sentence, as in `etcd = 1`.
-    pub name: String,
+    pub name: Phrase,
     /// The inventory file that states it.
     pub lines: String,
     pub variation: Variation,
@@ -57,7 +58,12 @@ impl Range {
 impl Alternative {
     fn count(key: &str, count: usize, variation: Variation) -> Alternative {
         let lines = format!("{key} = {count}");
-        Alternative { name: lines.clone(), lines, variation, is_certain: false }
+        Alternative {
+            name: phrase!("{lines}", "实际为 {lines}"),
+            lines,
+            variation,
+            is_certain: false,
+        }
     }
 
     /// Without DataNodes, nothing shows what happens to the files' data.
@@ -67,7 +73,7 @@ impl Alternative {
 
     pub(super) fn one_node(hosts: &[&str]) -> Alternative {
         Alternative {
-            name: "all containers on one machine".to_string(),
+            name: Phrase::new("all containers on one machine", "所有容器都在一台机器上"),
             lines: format!("nodes.one-machine = {}", toml_list(hosts)),
             variation: Variation::Placement,
             is_certain: false,
@@ -107,8 +113,9 @@ pub(super) fn shared_racks(
             let (key, members) = (toml_edit::Key::new(rack), [own.as_slice(), added].concat());
             format!("racks.{key} = {}\n", toml_list(&members))
         });
+        let listed = name_list(unplaced, 40);
         Alternative {
-            name: format!("{} in rack {shared}", name_list(unplaced, 40)),
+            name: phrase!("{listed} in rack {shared}", " {listed} 位于机架 {shared}"),
             lines: lines.collect(),
             variation: Variation::Placement,
             is_certain: false,

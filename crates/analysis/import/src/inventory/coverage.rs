@@ -1,5 +1,6 @@
 //! What an import does not cover: services without a model, and servers that no file shows.
 
+use hadr_text::{Phrase, StaticPhrase};
 use std::collections::BTreeSet;
 
 use super::{Inventory, StandIn};
@@ -16,7 +17,7 @@ pub struct Coverage {
     pub invented_hosts: Vec<String>,
     /// Set if the files leave the placement to a container platform. For example,
     /// `each pod has its own node`.
-    pub assumed_placement: Option<&'static str>,
+    pub assumed_placement: Option<StaticPhrase>,
     /// The roles whose loss is not to be simulated, because their failover has no model, such as
     /// that of a virtual IP.
     pub behind_vip: Vec<&'static str>,
@@ -59,7 +60,7 @@ pub enum Manager {
 /// A service that the files mention and the scenario lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnassessedService {
-    pub name: String,
+    pub name: Phrase,
     /// Whether a simulated service calls it, so that its failure may be an outage.
     pub is_dependency: bool,
     /// Whether it is a container or a resource that may have nothing to do with the cluster.
@@ -69,13 +70,13 @@ pub struct UnassessedService {
     /// `None` if only the file's name shows it.
     pub line: Option<usize>,
     /// Why it is not assessed, and how to change that if it has a bearing.
-    pub reason: String,
+    pub reason: Phrase,
     pub bearing: Bearing,
 }
 
 impl UnassessedService {
-    pub(crate) fn because(self, reason: &str, bearing: Bearing) -> UnassessedService {
-        UnassessedService { reason: one_line(reason), bearing, ..self }
+    pub(crate) fn because(self, reason: impl Into<Phrase>, bearing: Bearing) -> UnassessedService {
+        UnassessedService { reason: reason.into().map(one_line), bearing, ..self }
     }
 }
 

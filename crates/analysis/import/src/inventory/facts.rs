@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hadr_scenario::syntax::diagnostic::SourcePos;
+use hadr_text::StaticPhrase;
 
 use super::alternatives::Range;
 use super::gaps::Gap;
@@ -90,9 +91,9 @@ pub struct Facts {
     pub needs: Vec<Need>,
     pub(super) references: Vec<Reference>,
     /// The servers that cannot be simulated, and why.
-    pub(super) unmodelled: Vec<(Reference, &'static str)>,
+    pub(super) unmodelled: Vec<(Reference, StaticPhrase)>,
     /// The servers that the settings imply but that nothing shows to be running, and why.
-    pub(super) unconfirmed: Vec<(Reference, &'static str)>,
+    pub(super) unconfirmed: Vec<(Reference, StaticPhrase)>,
     /// The roles for which the files give only a minimum count.
     pub minimums: Vec<(&'static str, SourcePos)>,
     /// How many servers each role and group with a filled gap may really have. Set by `reconcile`.
@@ -133,7 +134,7 @@ impl Facts {
         &mut self,
         role: &'static str,
         (host, place): (&str, SourcePos),
-        reason: &'static str,
+        reason: StaticPhrase,
     ) {
         self.unmodelled.push((Reference { role, host: host.to_string(), place }, reason));
     }
@@ -143,7 +144,7 @@ impl Facts {
         &mut self,
         role: &'static str,
         (host, place): (&str, SourcePos),
-        reason: &'static str,
+        reason: StaticPhrase,
     ) {
         self.unconfirmed.push((Reference { role, host: host.to_string(), place }, reason));
     }

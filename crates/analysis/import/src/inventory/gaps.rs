@@ -1,6 +1,7 @@
 //! A guess about servers: how many, on which hosts, and why. Each system's `gaps.rs` lists its own.
 
 use Hosts::{AfterProcess, Beside, Numbered};
+use hadr_text::StaticPhrase;
 
 use crate::FileFlag;
 
@@ -27,7 +28,7 @@ pub struct Gap {
     pub(super) is_companion: bool,
     /// Whether the files do not describe the server's system at all.
     pub(super) is_support: bool,
-    pub(super) reason: &'static str,
+    pub(super) reason: StaticPhrase,
     /// The fewest servers that such a cluster may plausibly have instead.
     pub(super) fewest: usize,
     /// A larger number that is plausible too, if it can end an outage. Otherwise zero.
@@ -38,7 +39,7 @@ pub struct Gap {
 
 pub const fn all(count: usize, hosts: Hosts) -> Gap {
     let (is_padded, is_companion, is_support) = (false, false, false);
-    let (reason, fewest, most, file) = ("", 1, 0, None);
+    let (reason, fewest, most, file) = (StaticPhrase::verbatim(""), 1, 0, None);
     Gap { count, hosts, is_padded, is_companion, is_support, reason, fewest, most, file }
 }
 
@@ -76,17 +77,22 @@ impl Gap {
         self.no_fewer_than(2)
     }
 
-    pub const fn because(self, reason: &'static str) -> Gap {
+    pub const fn because(self, reason: StaticPhrase) -> Gap {
         Gap { reason, ..self }
     }
 }
 
 /// Why some workers of a large cluster are left out.
-pub const SAMPLED: &str = "more of them would not change a failover";
+pub const SAMPLED: StaticPhrase =
+    StaticPhrase::new("more of them would not change a failover", "增加其数量不会改变故障切换");
 
-pub(crate) const LOCK_STORE: Gap = up_to(3, Numbered("unknown-lock"))
-    .because("no file lists all servers that hold Patroni's lock");
-pub(crate) const RAFT_STORE: Gap =
-    LOCK_STORE.because("Patroni's own Raft is not modelled, so ZooKeeper stands in for it");
+pub(crate) const LOCK_STORE: Gap = up_to(3, Numbered("unknown-lock")).because(StaticPhrase::new(
+    "no file lists all servers that hold Patroni's lock",
+    "没有文件列出保存 Patroni 锁的所有服务器",
+));
+pub(crate) const RAFT_STORE: Gap = LOCK_STORE.because(StaticPhrase::new(
+    "Patroni's own Raft is not modelled, so ZooKeeper stands in for it",
+    "Patroni 自带的 Raft 未建模，以 ZooKeeper 代替",
+));
 /// For a role whose servers only the user's inventory file lists.
 pub(super) const UNLISTED: Gap = up_to(0, AfterProcess);

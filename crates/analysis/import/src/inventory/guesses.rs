@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::SourceSpan;
 use hadr_scenario::reader::raw_settings::RawSetting;
+use hadr_text::{StaticPhrase, phrase};
 
 use super::alternatives::{self, Alternative};
 use super::coverage::{
@@ -81,7 +82,10 @@ pub(crate) fn guesses(inventory: &Inventory, draft: &Draft<'_>, lacks_nodes: boo
             Some((reason, at)) if reasons.insert((reason, at, &servers[0].host)) => {
                 (reason, host_list(servers, &invented))
             }
-            None if is_minimum => ("the export gives only a minimum", servers.len().to_string()),
+            None if is_minimum => (
+                StaticPhrase::new("the export gives only a minimum", "导出文件只给出了最小数量"),
+                servers.len().to_string(),
+            ),
             Some(_) | None => continue,
         };
         let key = if servers[0].stand_in == Some(StandIn::For("etcd")) { "etcd" } else { role };
@@ -97,8 +101,10 @@ pub(crate) fn guesses(inventory: &Inventory, draft: &Draft<'_>, lacks_nodes: boo
     let is_real = |role| roles.get(role).is_some_and(|all| all[0].stand_in.is_none());
     if is_real(NAMENODE) && !is_real(DATANODE) {
         let line = format!("{DATANODE} = [\"HOST1\", \"HOST2\", \"HOST3\"]");
-        let (reason, alternatives) =
-            ("no file lists the DataNodes", vec![Alternative::datanodes()]);
+        let (reason, alternatives) = (
+            StaticPhrase::new("no file lists the DataNodes", "没有文件列出 DataNode"),
+            vec![Alternative::datanodes()],
+        );
         guesses.push(Guess { role: Some(DATANODE), reason, line, alternatives });
     }
     guesses.extend(placement(inventory, draft, lacks_nodes));
@@ -125,25 +131,49 @@ fn placement(inventory: &Inventory, draft: &Draft<'_>, lacks_nodes: bool) -> Opt
         match draft.inputs.containers.that_may_share(&hosts, table) {
             all if draft.inputs.containers.share_docker_host(&hosts, table) => {
                 let shared = Alternative { is_certain: true, ..Alternative::one_node(&all) };
-                ("one Docker host runs the whole Compose project", line, vec![shared])
+                (
+                    StaticPhrase::new(
+                        "one Docker host runs the whole Compose project",
+                        "整个 Compose 项目运行在一台 Docker 主机上",
+                    ),
+                    line,
+                    vec![shared],
+                )
             }
-            all if all.len() == hosts.len() => {
-                ("no file says where the containers run", line, vec![Alternative::one_node(&all)])
-            }
+            all if all.len() == hosts.len() => (
+                StaticPhrase::new(
+                    "no file says where the containers run",
+                    "没有文件说明容器运行在哪里",
+                ),
+                line,
+                vec![Alternative::one_node(&all)],
+            ),
             some => {
-                let name = format!("{} on one node", name_list(&some, 60));
+                let listed = name_list(&some, 60);
+                let name = phrase!("{listed} on one node", " {listed} 位于同一节点");
                 let shared = Alternative { name, ..Alternative::one_node(&some) };
-                ("no file says which pods of different workloads share a node", line, vec![shared])
+                (
+                    StaticPhrase::new(
+                        "no file says which pods of different workloads share a node",
+                        "没有文件说明不同工作负载的哪些 Pod 共用节点",
+                    ),
+                    line,
+                    vec![shared],
+                )
             }
         }
     } else if unplaced.len() == hosts.len() {
         // No rack fails then, so a target for racks is reported as not tested.
         let line = format!("racks.\"/SITE1/RACK1\" = [\"{first}\", \"HOST2\"]");
-        ("no file gives the racks", line, Vec::new())
+        (StaticPhrase::new("no file gives the racks", "没有文件给出机架"), line, Vec::new())
     } else if !unplaced.is_empty() {
         let listed = alternatives::toml_list(&unplaced[..unplaced.len().min(LISTED_MAX)]);
         let line = format!("racks.\"/SITE1/RACK1\" = {listed}");
-        ("some hosts have no rack", line, alternatives::shared_racks(&hosts, &unplaced, table))
+        (
+            StaticPhrase::new("some hosts have no rack", "部分主机没有机架信息"),
+            line,
+            alternatives::shared_racks(&hosts, &unplaced, table),
+        )
     } else {
         return None;
     };

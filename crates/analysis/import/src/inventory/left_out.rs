@@ -4,6 +4,7 @@
 //! defaults. That is right only if the container itself changes nothing that matters.
 
 use hadr_scenario::syntax::diagnostic::shortened;
+use hadr_text::{Phrase, phrase};
 
 use super::coverage::{Bearing, UnassessedService};
 use super::{Basis, FILE_NAME, Inventory, Location, SimulatedServer, StandIn};
@@ -41,11 +42,11 @@ pub(super) fn review(
     draft: &Draft<'_>,
     inventory: &Inventory,
 ) -> Option<UnassessedService> {
-    let key = (entry.name.clone(), entry.file.clone());
+    let key = (entry.name.english.clone(), entry.file.clone());
     let Some(container) = draft.inputs.containers.unread.get(&key) else {
         return Some(entry.clone());
     };
-    let listed = |reason: &str, bearing| {
+    let listed = |reason: Phrase, bearing| {
         Some(UnassessedService { is_container: false, ..entry.clone() }.because(reason, bearing))
     };
 
@@ -74,15 +75,19 @@ pub(super) fn review(
     families.dedup();
 
     if let Some(name) = families.iter().find_map(|it| unread_setting(container, it, draft)) {
-        let reason = format!(
+        let reason = phrase!(
             "it sets {name}, which hadr does not read from this container; pass the file that its \
-             daemon reads"
+             daemon reads",
+            "它设置了 {name}，而 hadr 不从该容器读取这一项；请传入其守护进程读取的文件",
         );
-        return listed(&reason, Bearing::Findings);
+        return listed(reason, Bearing::Findings);
     }
     if container.lacks_volume && candidates.iter().any(|server| STATEFUL.contains(&server.role)) {
-        let reason = "it has no persistent volume, and the other files keep data on it; mount one, \
-                      or pass only the daemons' own files";
+        let reason = Phrase::new(
+            "it has no persistent volume, and the other files keep data on it; mount one, \
+                      or pass only the daemons' own files",
+            "它没有持久卷，而其他文件把数据存放在它上面；请挂载卷，或只传入守护进程自己的文件",
+        );
         return listed(reason, Bearing::Findings);
     }
     let has_failover = draft.cluster.is_postgres || draft.cluster.count("database-manager") != 0;
@@ -90,39 +95,58 @@ pub(super) fn review(
         && !has_failover
         && draft.cluster.count(DATABASE) != 0
     {
-        let reason = format!("it runs {}, whose failover is not simulated", product.name);
-        return listed(&reason, Bearing::Figures);
+        let name = product.name;
+        let reason = phrase!(
+            "it runs {name}, whose failover is not simulated",
+            "它运行 {name}，其故障切换未被仿真"
+        );
+        return listed(reason, Bearing::Figures);
     }
     if let Some(reason) = role_elsewhere(container, &servers, draft, inventory) {
-        return listed(&reason, Bearing::Findings);
+        return listed(reason, Bearing::Findings);
     }
     if servers.is_empty() {
         let Some(product) = container.product else { return Some(entry.clone()) };
         // A server that is neither read nor simulated may be the weakest part of the cluster.
         let is_missed = container.is_server && !product.may_serve_others() && candidates.is_empty();
         let bearing = if is_missed { Bearing::Findings } else { Bearing::None };
-        return listed(&product.why_unread(), bearing);
+        return listed(product.why_unread(), bearing);
     }
     if let Some(folder) =
         servers.iter().find_map(|it| folder_off_volumes(container, it.role, draft))
     {
-        let reason = "a data directory is on none of its volumes, and the simulation keeps the \
-                      data; mount a volume there";
-        let name = format!("the storage of {} at {}", entry.name, one_line(&shortened(folder)));
+        let reason = Phrase::new(
+            "a data directory is on none of its volumes, and the simulation keeps the \
+                      data; mount a volume there",
+            "该数据目录不在容器的任何卷上，而仿真保留了数据，请在该处挂载卷",
+        );
+        let (owner, folder) = (&entry.name, one_line(&shortened(folder)));
+        let name =
+            phrase!("the storage of {owner} at {folder}", "{owner} 位于 {folder} 的存储", owner);
         return listed(reason, Bearing::Figures).map(|entry| UnassessedService { name, ..entry });
     }
     if families.iter().all(|family| settings_of(family, draft).next().is_none()) {
-        let reason = "other files name it as a server, but none has its settings, so the defaults \
-                      are assumed";
+        let reason = Phrase::new(
+            "other files name it as a server, but none has its settings, so the defaults \
+                      are assumed",
+            "其他文件把它列为服务器，但都没有它的配置，因此采用了默认值",
+        );
         // The server itself is simulated, and may be reported as a single point of failure.
-        let name = format!("the settings of {}", entry.name);
+        let owner = &entry.name;
+        let name = phrase!("the settings of {owner}", "{owner} 的配置", owner);
         return listed(reason, Bearing::None).map(|entry| UnassessedService { name, ..entry });
     }
     let is_server = |name| servers.iter().any(|server| runs_on(server, name));
     let has_all_files = is_known_by_file && container.replicas.len() <= servers.len();
     match has_all_files || container.replicas.iter().all(is_server) {
         true => None,
-        false => listed("the other files name only some of its replicas", Bearing::None),
+        false => listed(
+            Phrase::new(
+                "the other files name only some of its replicas",
+                "其他文件只提到了它的部分副本",
+            ),
+            Bearing::None,
+        ),
     }
 }
 
@@ -161,7 +185,7 @@ fn role_elsewhere(
     own: &[&SimulatedServer],
     draft: &Draft<'_>,
     inventory: &Inventory,
-) -> Option<String> {
+) -> Option<Phrase> {
     let shown = |server: &SimulatedServer| match real_role(server) {
         // Their images also run other daemons, such as controllers or Patroni's etcd.
         BROKER | DATABASE if !own.is_empty() => false,
@@ -178,14 +202,23 @@ fn role_elsewhere(
         return None;
     }
     let hosts = Vec::from_iter(others.iter().filter(|it| real_role(it) == role).map(|it| &it.host));
+    let (hosts, stated_at) = (name_list(&hosts, 60), &others[0].at);
     let remedy = match is_replaceable(role) {
-        true => format!("if it is the real one, list it as `{role} = [...]` in {FILE_NAME}"),
-        false => format!("if it is the real one, correct {}", others[0].at),
+        true => phrase!(
+            "if it is the real one, list it as `{role} = [...]` in {FILE_NAME}",
+            "若它才是真实的服务器，请在 {FILE_NAME} 中用 `{role} = [...]` 列出它",
+        ),
+        false => phrase!(
+            "if it is the real one, correct {stated_at}",
+            "若它才是真实的服务器，请更正 {stated_at}",
+        ),
     };
-    Some(format!(
-        "it appears to run the role {role}, which the other files put only on {}; {remedy}; \
+    Some(phrase!(
+        "it appears to run the role {role}, which the other files put only on {hosts}; {remedy}; \
          otherwise pass only the other files",
-        name_list(&hosts, 60)
+        "它似乎承担 {role} 角色，而其他文件只把该角色放在 {hosts} 上；{remedy}；\
+         否则请只传入其他文件",
+        remedy,
     ))
 }
 

@@ -17,6 +17,7 @@ pub(crate) mod reconcile;
 pub mod unassessed;
 mod unstarted;
 
+use hadr_text::StaticPhrase;
 use std::fmt;
 
 pub use alternatives::{Alternative, Variation};
@@ -87,7 +88,7 @@ pub enum Basis {
     /// A line shows that it exists. The name of its host is a label.
     Unnamed,
     /// No line shows it, for this reason.
-    Assumed(&'static str),
+    Assumed(StaticPhrase),
 }
 
 impl Basis {
@@ -120,7 +121,7 @@ pub enum Fate {
     /// Another line states the same server.
     Merged,
     /// It is not simulated, for this reason.
-    Excluded(&'static str),
+    Excluded(StaticPhrase),
 }
 
 /// Two lines that cannot both describe the simulated cluster.
@@ -144,7 +145,7 @@ impl fmt::Display for Contradiction {
 pub struct Guess {
     /// `None` for a guess about racks or nodes.
     pub role: Option<&'static str>,
-    pub reason: &'static str,
+    pub reason: StaticPhrase,
     pub line: String,
     /// Its other plausible values.
     pub alternatives: Vec<Alternative>,

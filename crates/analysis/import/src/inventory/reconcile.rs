@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_text::{StaticPhrase, phrase};
 
 use super::alternatives::Range;
 use super::by_container::{HBASE_MASTER, NODE_MANAGER};
@@ -76,7 +77,7 @@ impl Ledger<'_, '_> {
     }
 
     /// Withdraws a server that a line states.
-    fn exclude(&mut self, stated: Reference, reason: &'static str) {
+    fn exclude(&mut self, stated: Reference, reason: StaticPhrase) {
         let is_stated = |host: &str, it: &Server| host == stated.host && it.role == stated.role;
         self.facts.extract(is_stated).for_each(drop);
         self.record(stated, Fate::Excluded(reason));
@@ -95,7 +96,9 @@ impl Ledger<'_, '_> {
         let doubts = take(&mut self.facts.unconfirmed).into_iter();
         let mut doubts = Vec::from_iter(doubts.map(|(it, reason)| (it.role, it.host, reason)));
         let unseen = self.draft.inputs.containers.unseen.iter();
-        doubts.extend(unseen.map(|(role, host)| (*role, host.clone(), "no container runs it")));
+        doubts.extend(unseen.map(|(role, host)| {
+            (*role, host.clone(), StaticPhrase::new("no container runs it", "没有容器运行它"))
+        }));
         for Installed { role, hosts, place } in take(&mut self.facts.installed) {
             // Only the number is reliable, because a host group may have no real host names.
             let mut missing = self.hosts_of(role);
@@ -104,7 +107,11 @@ impl Ledger<'_, '_> {
             for host in missing.into_iter().rev().take(surplus) {
                 let note = format!("assuming a {role} on {host}, where the export installs none");
                 self.draft.note(place, &note);
-                doubts.push((role, host, "the export does not install it"));
+                doubts.push((
+                    role,
+                    host,
+                    StaticPhrase::new("the export does not install it", "导出文件没有安装它"),
+                ));
             }
         }
         for (role, name, reason) in doubts {
@@ -114,7 +121,7 @@ impl Ledger<'_, '_> {
 
     /// Leaves out each worker that no container runs, and counts any other such server as assumed.
     fn settle_unstarted(&mut self, correction: &Correction) {
-        const REASON: &str = "no container runs it";
+        const REASON: StaticPhrase = StaticPhrase::new("no container runs it", "没有容器运行它");
         let mut cited = BTreeSet::new();
         for missing in unstarted::find(&self.facts, self.draft) {
             let Unstarted { role, host, place, peer_at, is_worker } = missing;
@@ -144,7 +151,10 @@ impl Ledger<'_, '_> {
     /// Leaves out the servers that a line omits, if it lists an unread container that shows their
     /// role. That is the user's answer to which of the two is real, and so no contradiction.
     fn prefer_containers(&mut self, line: &RoleLine) -> bool {
-        const REASON: &str = "the inventory file lists a container instead";
+        const REASON: StaticPhrase = StaticPhrase::new(
+            "the inventory file lists a container instead",
+            "清单文件列出的是另一个容器",
+        );
         let (role, draft) = (line.role, &*self.draft);
         let is_listed = |host: &str| line.hosts.iter().any(|(own, _)| same_host(own, host));
         let showing = draft.inputs.containers.unread.values().filter(|it| it.shows(role));
@@ -199,7 +209,10 @@ impl Ledger<'_, '_> {
             return;
         }
         for (host, place) in misplaced {
-            self.exclude(Reference { role, host, place }, "its container runs only a DataNode");
+            self.exclude(
+                Reference { role, host, place },
+                StaticPhrase::new("its container runs only a DataNode", "其容器只运行 DataNode"),
+            );
         }
         for host in by_container::hosts_showing(role, &self.facts, self.draft) {
             if !self.hosts_of(role).iter().any(|own| same_host(own, &host)) {
@@ -219,7 +232,7 @@ impl Ledger<'_, '_> {
         }
     }
 
-    fn assume(&mut self, role: &str, name: &str, reason: &'static str) {
+    fn assume(&mut self, role: &str, name: &str, reason: StaticPhrase) {
         let hosts = self.facts.hosts.iter_mut().filter(|(host, _)| same_host(host, name));
         for server in hosts.flat_map(|(_, servers)| servers).filter(|it| it.role == role) {
             server.basis = Basis::Assumed(reason);
@@ -232,12 +245,18 @@ impl Ledger<'_, '_> {
             return;
         };
         if self.facts.expects(ZOOKEEPER) {
-            let reason = "Patroni's lock is simulated in the ZooKeeper ensemble of the other files";
+            let reason = StaticPhrase::new(
+                "Patroni's lock is simulated in the ZooKeeper ensemble of the other files",
+                "Patroni 的锁由其他文件中的 ZooKeeper 集群代为仿真",
+            );
             for (host, at) in &endpoints {
                 self.facts.state_unmodelled(product, (host, *at), reason);
             }
-            self.draft.note(place, reason);
-            self.draft.cluster.unassessed.push((place, format!("Patroni's {product}")));
+            self.draft.note(place, reason.english);
+            self.draft
+                .cluster
+                .unassessed
+                .push((place, phrase!("Patroni's {product}", "Patroni 的 {product}")));
             return;
         }
         // Patroni learns of all members from any endpoint. Another etcd may be that of Kubernetes.
@@ -492,7 +511,10 @@ impl Ledger<'_, '_> {
             let Reference { role, host, place } = &reference;
             lists.entry((*role, *place)).or_default().insert(host.clone());
             let is_known = self.of_role(role).any(|(own, _)| same_host(own, host));
-            let unknown = Fate::Excluded("no other line places it, so it may be an alias");
+            let unknown = Fate::Excluded(StaticPhrase::new(
+                "no other line places it, so it may be an alias",
+                "没有其他配置提到它，它可能只是别名",
+            ));
             let is_merged = is_known || self.is_unmodelled(role, host);
             self.record(reference, if is_merged { Fate::Merged } else { unknown });
         }
@@ -524,10 +546,13 @@ impl Ledger<'_, '_> {
                 let is_named = |host: &String| names.iter().any(|name| same_host(name, host));
                 let fate = match (has_enough || hosts.iter().any(is_named), is_unknown) {
                     (true, _) => Fate::Merged,
-                    (false, true) => Fate::Excluded("it runs no daemon that these files describe"),
+                    (false, true) => Fate::Excluded(StaticPhrase::new(
+                        "it runs no daemon that these files describe",
+                        "它没有运行这些文件所描述的守护进程",
+                    )),
                     (false, false) => {
                         surplus.get_or_insert(at.clone());
-                        Fate::Excluded("no setting names it")
+                        Fate::Excluded(StaticPhrase::new("no setting names it", "没有配置提到它"))
                     }
                 };
                 let fact = Fact { role, host: names[0].clone(), at: at.clone(), fate };

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use hadr_scenario::syntax::diagnostic::{SourcePos, shortened};
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::syntax::source::FileReader;
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use super::coverage::{Bearing, UnassessedService};
 use super::{Inventory, Location, left_out};
@@ -16,23 +17,25 @@ use crate::importer::display::{file_name, name_list, one_line};
 use crate::importer::draft::Draft;
 use crate::{host_and_port, same_host};
 
-const RANGER: &str = "Ranger";
-const KMS: &str = "KMS";
-const SENTRY: &str = "Sentry";
-const LDAP: &str = "LDAP";
-const ATLAS: &str = "Atlas";
-const OZONE: &str = "Ozone";
-const OBJECT_STORE: &str = "object storage";
-const TIMELINE: &str = "YARN Timeline Server";
+const RANGER: StaticPhrase = StaticPhrase::verbatim("Ranger");
+const KMS: StaticPhrase = StaticPhrase::verbatim("KMS");
+const SENTRY: StaticPhrase = StaticPhrase::verbatim("Sentry");
+const LDAP: StaticPhrase = StaticPhrase::verbatim("LDAP");
+const ATLAS: StaticPhrase = StaticPhrase::verbatim("Atlas");
+const OZONE: StaticPhrase = StaticPhrase::verbatim("Ozone");
+const OBJECT_STORE: StaticPhrase = StaticPhrase::new("object storage", "对象存储");
+const TIMELINE: StaticPhrase = StaticPhrase::verbatim("YARN Timeline Server");
 const OTHER_HDFS: &str = "HDFS at";
-pub const KERBEROS: &str = "Kerberos KDC";
-const KUDU: &str = "Kudu";
+pub const KERBEROS: StaticPhrase = StaticPhrase::verbatim("Kerberos KDC");
+const KUDU: StaticPhrase = StaticPhrase::verbatim("Kudu");
 /// The services that simulated daemons or their clients call.
-const DEPENDENCIES: [&str; 10] =
+const DEPENDENCIES: [StaticPhrase; 10] =
     [RANGER, KMS, SENTRY, LDAP, ATLAS, OZONE, OBJECT_STORE, TIMELINE, KERBEROS, KUDU];
 /// The services that have a model, the role that shows its use, and the files that it needs.
-const MODELLED: [(&str, &str, &str); 2] =
-    [(KERBEROS, crate::hadoop::KDC, "krb5.conf"), (KUDU, "kudu-master", "its flag files")];
+const MODELLED: [(StaticPhrase, &str, StaticPhrase); 2] = [
+    (KERBEROS, crate::hadoop::KDC, StaticPhrase::new("krb5.conf", " krb5.conf")),
+    (KUDU, "kudu-master", StaticPhrase::new("its flag files", "它的启动选项文件")),
+];
 /// Bounds the note for a damaged export.
 const SERVICES_MAX: usize = 200;
 /// Bounds the note for a chart with thousands of resources. The JSON lists them all.
@@ -59,7 +62,7 @@ const PLUGIN_KEYS: [&str; 17] = [
     "query_event_hook_classes",
 ];
 /// Words in their values.
-const PLUGINS: [(&str, &str); 4] =
+const PLUGINS: [(&str, StaticPhrase); 4] =
     [("ranger", RANGER), ("sentry", SENTRY), ("ldap", LDAP), ("atlas", ATLAS)];
 /// Keys that name the storage of a service.
 const STORAGE_KEYS: [&str; 5] = [
@@ -69,12 +72,12 @@ const STORAGE_KEYS: [&str; 5] = [
     "hive.metastore.warehouse.dir",
     "yarn.resourcemanager.fs.state-store.uri",
 ];
-const SCHEMES: [(&[&str], &str); 2] = [
+const SCHEMES: [(&[&str], StaticPhrase); 2] = [
     (&["ofs", "o3fs"], OZONE),
     (&["s3", "s3a", "abfs", "abfss", "wasb", "wasbs", "gs", "oss", "obs", "cosn"], OBJECT_STORE),
 ];
 /// Keys, and the start of the value with which each uses a service.
-const SWITCHES: [(&str, &str, &str); 6] = [
+const SWITCHES: [(&str, &str, StaticPhrase); 6] = [
     ("kudu_master_hosts", "", KUDU),
     ("hive.kudu.master.addresses.default", "", KUDU),
     ("hadoop.security.key.provider.path", "kms:", KMS),
@@ -83,7 +86,7 @@ const SWITCHES: [(&str, &str, &str); 6] = [
     ("enable_ldap_auth", "true", LDAP),
 ];
 /// The start of a file's name.
-const FILES: [(&str, &str); 13] = [
+const FILES: [(&str, StaticPhrase); 13] = [
     ("ranger-kms-", KMS),
     ("ranger-", RANGER),
     ("kms-site.xml", KMS),
@@ -91,12 +94,12 @@ const FILES: [(&str, &str); 13] = [
     ("sentry-site.xml", SENTRY),
     ("atlas-application.properties", ATLAS),
     ("ozone-site.xml", OZONE),
-    ("httpfs-site.xml", "HttpFS"),
-    ("oozie-site.xml", "Oozie"),
-    ("gateway-site.xml", "Knox"),
-    ("hue.ini", "Hue"),
-    ("spark-defaults.conf", "Spark"),
-    ("connect-distributed.properties", "Kafka Connect"),
+    ("httpfs-site.xml", StaticPhrase::verbatim("HttpFS")),
+    ("oozie-site.xml", StaticPhrase::verbatim("Oozie")),
+    ("gateway-site.xml", StaticPhrase::verbatim("Knox")),
+    ("hue.ini", StaticPhrase::verbatim("Hue")),
+    ("spark-defaults.conf", StaticPhrase::verbatim("Spark")),
+    ("connect-distributed.properties", StaticPhrase::verbatim("Kafka Connect")),
 ];
 /// The files of programs that may promote a database server or send the clients to one.
 const DATABASE_FILES: [(&str, &str); 6] = [
@@ -110,7 +113,7 @@ const DATABASE_FILES: [(&str, &str); 6] = [
 /// Shows that an HAProxy whose backends were not recognised serves databases.
 const DATABASE_CHECKS: [&str; 5] = ["port 8008", "pgsql-check", "mysql-check", ":5432", ":3306"];
 /// The start of a service, role or component type in an export.
-const TYPES: [(&str, &str); 11] = [
+const TYPES: [(&str, StaticPhrase); 11] = [
     ("KUDU", KUDU),
     ("RANGER_KMS", KMS),
     ("RANGER", RANGER),
@@ -125,25 +128,39 @@ const TYPES: [(&str, &str); 11] = [
 ];
 
 /// The name under which a type from an export is listed.
-pub fn name_of_type(kind: &str) -> String {
+pub fn name_of_type(kind: &str) -> Phrase {
     let known = TYPES.iter().find(|(start, _)| kind.starts_with(start));
-    known.map_or_else(|| printable(&shortened(kind)).to_string(), |(_, name)| name.to_string())
+    let as_exported = || Phrase::verbatim(printable(&shortened(kind)).to_string());
+    known.map_or_else(as_exported, |(_, name)| Phrase::from(*name))
 }
 
-pub(crate) fn service(name: &str, file: &str, line: Option<usize>) -> UnassessedService {
-    let is_dependency = DEPENDENCIES.contains(&name) || name.starts_with(OTHER_HDFS);
-    let reason = match MODELLED.iter().find(|(known, ..)| *known == name) {
-        Some((.., files)) => format!("the input lacks {files}"),
-        None if name.starts_with(OTHER_HDFS) => "the input lacks its hdfs-site.xml".to_string(),
-        None => "it is not simulated".to_string(),
+pub(crate) fn service(
+    name: impl Into<Phrase>,
+    file: &str,
+    line: Option<usize>,
+) -> UnassessedService {
+    let name: Phrase = name.into();
+    let is_other_hdfs = name.english.starts_with(OTHER_HDFS);
+    let is_dependency = is_other_hdfs || DEPENDENCIES.iter().any(|dependency| name == *dependency);
+    let reason = match MODELLED.iter().find(|(known, ..)| name == *known) {
+        Some((.., files)) => phrase!("the input lacks {files}", "输入中缺少{files}", files),
+        None if is_other_hdfs => {
+            Phrase::new("the input lacks its hdfs-site.xml", "输入中缺少它的 hdfs-site.xml")
+        }
+        None => Phrase::new("it is not simulated", "hadr 不仿真它"),
     };
-    let (name, file, bearing) = (name.to_string(), one_line(file), Bearing::None);
+    let (file, bearing) = (one_line(file), Bearing::None);
     UnassessedService { name, is_dependency, is_container: false, file, line, reason, bearing }
 }
 
+/// The name under which a whole file is listed.
+pub(crate) fn file_label(path: &str) -> Phrase {
+    phrase!("file {path}", "文件 {path}")
+}
+
 /// A file that could not be read.
-pub(crate) fn file(path: &str, reason: &str, bearing: Bearing) -> UnassessedService {
-    service(&format!("file {}", one_line(path)), path, None).because(reason, bearing)
+pub(crate) fn file(path: &str, reason: impl Into<Phrase>, bearing: Bearing) -> UnassessedService {
+    service(file_label(&one_line(path)), path, None).because(reason, bearing)
 }
 
 /// The services whose files are among `paths`.
@@ -159,7 +176,7 @@ pub(crate) fn in_files<'a>(
             && found.iter().all(|other| other.name != *name)
             && text::read(path, reader).is_ok_and(|text| is_configured(&text))
         {
-            found.push(service(name, path, None));
+            found.push(service(*name, path, None));
         }
         if let Some((_, name)) = DATABASE_FILES.iter().find(|row| row.0 == file_name(path)) {
             found.push(database_tool(name, path, reader));
@@ -168,8 +185,10 @@ pub(crate) fn in_files<'a>(
     found
 }
 
-pub const SERVER_TEMPLATE: &str =
-    "`server-template` does not name its servers; pass a copy with a `server` line for each";
+pub const SERVER_TEMPLATE: StaticPhrase = StaticPhrase::new(
+    "`server-template` does not name its servers; pass a copy with a `server` line for each",
+    "`server-template` 没有指明服务器，请传入为每台服务器写有 `server` 行的副本",
+);
 
 /// Whether an `haproxy.cfg` leaves it to DNS to list the servers of a supported system.
 pub fn hides_servers(text: &str) -> bool {
@@ -181,21 +200,34 @@ pub fn hides_servers(text: &str) -> bool {
 
 fn database_tool(name: &str, path: &str, reader: &dyn FileReader) -> UnassessedService {
     let checks_database = |text: String| DATABASE_CHECKS.iter().any(|it| text.contains(it));
-    let entry = service(name, path, None);
+    let entry = service(Phrase::verbatim(name), path, None);
     match name {
         // A pooler runs beside each server or client.
         "PgBouncer" => entry,
         "HAProxy" if text::read(path, reader).is_ok_and(|text| hides_servers(&text)) => {
             entry.because(SERVER_TEMPLATE, Bearing::Findings)
         }
-        "HAProxy" if !text::read(path, reader).is_ok_and(checks_database) => {
-            entry.because("it has no backend of a supported system", Bearing::None)
-        }
+        "HAProxy" if !text::read(path, reader).is_ok_and(checks_database) => entry.because(
+            Phrase::new(
+                "it has no backend of a supported system",
+                "它的后端都不是 hadr 支持的系统",
+            ),
+            Bearing::None,
+        ),
         "HAProxy" => entry.because(
-            "its databases are not `server` lines with the standard port",
+            Phrase::new(
+                "its databases are not `server` lines with the standard port",
+                "其数据库不是使用标准端口的 `server` 行",
+            ),
             Bearing::Findings,
         ),
-        _ => entry.because("no model has its part in a database failover", Bearing::Figures),
+        _ => entry.because(
+            Phrase::new(
+                "no model has its part in a database failover",
+                "hadr 不仿真它在数据库故障切换中的作用",
+            ),
+            Bearing::Figures,
+        ),
     }
 }
 
@@ -208,7 +240,7 @@ fn is_configured(text: &str) -> bool {
 }
 
 /// The services that a setting refers to.
-fn in_setting(key: &str, value: &str) -> Vec<&'static str> {
+fn in_setting(key: &str, value: &str) -> Vec<StaticPhrase> {
     let value = || value.trim().to_lowercase();
     if PLUGIN_KEYS.contains(&key) {
         let value = value();
@@ -256,23 +288,25 @@ pub(crate) fn collect(
     let lines = draft.settings.iter().flat_map(|(_, lines)| lines);
     let mut signs = draft.cluster.unassessed.clone();
     for (key, value, place) in properties.chain(lines.map(|it| (&it.key, &it.value, it.place))) {
-        signs.extend(in_setting(key, value).into_iter().map(|name| (place, name.to_string())));
+        signs.extend(in_setting(key, value).into_iter().map(|name| (place, name.into())));
         let other = other_hdfs(draft, inventory, key, value);
-        signs.extend(other.map(|name| (place, format!("{OTHER_HDFS} {}", shortened(name)))));
+        let other =
+            other.map(shortened).map(|at| phrase!("{OTHER_HDFS} {at}", "位于 {at} 的 HDFS"));
+        signs.extend(other.map(|name| (place, name)));
     }
     signs.sort();
 
     // An export lists the Kerberos client even if krb5.conf supplies the KDCs.
-    let is_imported = |name: &str| {
-        MODELLED.iter().any(|(known, role, _)| *known == name && draft.cluster.count(role) != 0)
+    let is_imported = |name: &Phrase| {
+        MODELLED.iter().any(|(known, role, _)| name == known && draft.cluster.count(role) != 0)
     };
-    let at = |name: &str, place| {
+    let at = |name: &Phrase, place| {
         let Location { file, line } = draft.locate(place);
-        service(name, &file, Some(line))
+        service(name.clone(), &file, Some(line))
     };
     let mut by_name = BTreeMap::new();
     for Omission { place, name, reason, bearing } in &draft.cluster.omissions {
-        by_name.entry(name).or_insert_with(|| at(name, *place).because(reason, *bearing));
+        by_name.entry(name).or_insert_with(|| at(name, *place).because(reason.clone(), *bearing));
     }
     for (place, name) in signs.iter().filter(|(_, name)| !is_imported(name)) {
         if by_name.len() < SERVICES_MAX {
@@ -283,7 +317,7 @@ pub(crate) fn collect(
         let Some(reviewed) = left_out::review(other, draft, inventory) else { continue };
         let is_moot = draft.cluster.count(crate::hadoop::DATABASE) == 0
             && other.reason != SERVER_TEMPLATE
-            && DATABASE_FILES.iter().any(|(_, name)| *name == other.name);
+            && DATABASE_FILES.iter().any(|(_, tool)| other.name == StaticPhrase::verbatim(tool));
         let bearing = if is_moot { Bearing::None } else { reviewed.bearing };
         let reviewed = UnassessedService { bearing, ..reviewed };
         // Two Compose files may have a service of the same name.
@@ -307,7 +341,7 @@ fn notes(services: &[UnassessedService]) -> Vec<String> {
         let line = services.iter().filter_map(|service| service.line).min();
         let line = line.map_or(String::new(), |line| format!(":{line}"));
         let kind = if is_other { "services" } else { "dependencies" };
-        let names = Vec::from_iter(services.iter().map(|service| service.name.as_str()));
+        let names = Vec::from_iter(services.iter().map(|service| service.name.english.as_str()));
         format!("{file}{line}: {kind} that are not assessed: {}", name_list(&names, NOTE_WIDTH))
     });
     notes.collect()

@@ -14,7 +14,10 @@ use crate::quorum_size::Voters;
 pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(60, "redis", "cache server")],
     voters: &[Voters::all("redis-sentinel")],
-    roles: &[RoleInfo::new("redis", "cache server"), RoleInfo::new("redis-sentinel", "Sentinel")],
+    roles: &[
+        RoleInfo::new("redis", StaticPhrase::new("cache server", "缓存服务器")),
+        RoleInfo::new("redis-sentinel", StaticPhrase::verbatim("Sentinel")),
+    ],
     invariants: &[(170, hadr_research::cache_journal::invariants::ACTIONS)],
     metadata_stores: &[(
         20,

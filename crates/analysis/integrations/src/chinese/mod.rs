@@ -1,4 +1,4 @@
-//! Findings, safe orders and the names in an assessment, in both languages of the reports.
+//! Findings and safe orders, in both languages of the reports.
 //!
 //! A finding's English consequence is written for the design at hand. The Chinese one is written
 //! once for its rule, and the finding adds its own names, figures and settings. So a rule's text
@@ -33,27 +33,6 @@ static PROCEDURES: LazyLock<BTreeMap<String, ProcedureText>> = LazyLock::new(|| 
     toml::from_str(include_str!("procedures.toml")).expect("the built-in catalogue is valid")
 });
 
-static CONSTANTS: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
-    toml::from_str(include_str!("constants.toml")).expect("the built-in catalogue is valid")
-});
-
-/// A name or a fixed sentence, if the catalogue has exactly this text.
-pub fn constant(english: &str) -> Option<Phrase> {
-    CONSTANTS.get(english).map(|chinese| Phrase::new(english, chinese))
-}
-
-/// Like [`constant`], but a product's name stays as it is, and so does the user's name in
-/// `rack loss (r1)`.
-pub fn name(english: &str) -> Phrase {
-    let qualified = || {
-        let (name, qualifier) = english.strip_suffix(')')?.split_once(" (")?;
-        Some(format!("{}（{qualifier}）", CONSTANTS.get(name)?))
-    };
-    // The keys of a mount table are the user's own, so no catalogue can list them.
-    let access = || english.strip_prefix("access to ").map(|key| format!("对 {key} 的访问"));
-    phrase(english, CONSTANTS.get(english).cloned().or_else(qualified).or_else(access))
-}
-
 fn phrase(english: &str, chinese: Option<String>) -> Phrase {
     Phrase::new(english, chinese.unwrap_or_else(|| english.to_owned()))
 }
@@ -86,9 +65,8 @@ pub fn consequence(finding: &Finding) -> Phrase {
 /// What to do. In Chinese, the remedy precedes the settings to paste.
 pub fn fix(finding: &Finding) -> Phrase {
     let chinese = RULES.get(finding.rule.id).map(|text| {
-        // Such remarks are added to the fixes of any rule, for example for containers.
-        let remarks = finding.instead.lines().filter_map(|line| CONSTANTS.get(line));
-        let lines = [&text.remedy].into_iter().chain(remarks).map(String::as_str);
+        let lines =
+            [text.remedy.as_str()].into_iter().chain(finding.chinese_remarks.iter().copied());
         let lines = lines.chain(finding.settings_to_paste());
         Vec::from_iter(lines).join("\n")
     });

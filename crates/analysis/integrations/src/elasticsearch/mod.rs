@@ -17,6 +17,7 @@ use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Access, Report, View};
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::checks::Headcount;
 use crate::dependencies::{Builder, Step, majority, qualified};
@@ -54,14 +55,18 @@ pub(crate) const INTEGRATION: Integration = Integration {
     }],
     storage: &[Storage::new("elasticsearch", "its shards and the cluster state")
         .checked_by("elasticsearch/temporary-directory")],
-    roles: &[RoleInfo::new("elasticsearch", "Elasticsearch node").shared()],
+    roles: &[RoleInfo::new(
+        "elasticsearch",
+        StaticPhrase::new("Elasticsearch node", "Elasticsearch 节点"),
+    )
+    .shared()],
     dependencies: &[Step { rank: 150, add: add_to_graph }],
     procedures: procedures::USAGES,
     failures: FAILURES,
     config_files: &[(100, rollout::ELASTICSEARCH_YML)],
     restarts: rollout::DAEMONS,
     limits: &[(40, rollout::LIMITS)],
-    service_owners: &[("es-", "Elasticsearch")],
+    service_owners: &[("es-", StaticPhrase::verbatim("Elasticsearch"))],
     invariants: &[(70, hadr_elasticsearch::invariants::ACTIONS)],
     backups: &[(60, BackupSystem { name: "elasticsearch", roles: &[ELASTICSEARCH] })],
     leaders: &[Leader { service_prefix: "es-", selector: "elected-master" }],
@@ -104,10 +109,34 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(490, "elected master crash", "elasticsearch", "elected-master", CRASH),
-    Failure::new(500, "elected master host loss", "elasticsearch", "elected-master", HOST),
-    Failure::new(510, "primary shard host loss", "elasticsearch", "primary-shard-node", HOST),
-    Failure::new(520, "primary shard hang", "elasticsearch", "primary-shard-node", HANG),
+    Failure::new(
+        490,
+        StaticPhrase::new("elected master crash", "当选主节点进程崩溃"),
+        "elasticsearch",
+        "elected-master",
+        CRASH,
+    ),
+    Failure::new(
+        500,
+        StaticPhrase::new("elected master host loss", "当选主节点主机断电"),
+        "elasticsearch",
+        "elected-master",
+        HOST,
+    ),
+    Failure::new(
+        510,
+        StaticPhrase::new("primary shard host loss", "主分片所在主机断电"),
+        "elasticsearch",
+        "primary-shard-node",
+        HOST,
+    ),
+    Failure::new(
+        520,
+        StaticPhrase::new("primary shard hang", "主分片所在节点挂起"),
+        "elasticsearch",
+        "primary-shard-node",
+        HANG,
+    ),
 ];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
@@ -140,7 +169,12 @@ fn add_to_graph(builder: &mut Builder<'_>) {
 
         let replicas = value(nodes[0], "index.number_of_replicas").parse().unwrap_or(1);
         let needed = holders.len().saturating_sub(replicas).max(1);
-        let copies = builder.graph.some_of(Kind::Quorum, "a copy of each shard", needed, &holders);
+        let copies = builder.graph.some_of(
+            Kind::Quorum,
+            Phrase::new("a copy of each shard", "每个分片的一份副本"),
+            needed,
+            &holders,
+        );
         let needs = [
             Some(copies),
             builder.quorum(majority(&voters), &voters),
@@ -151,8 +185,22 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         } else {
             &needs[..1]
         };
-        builder.service(&qualified("Elasticsearch searches", *group, groups.len()), reads);
-        builder.service(&qualified("Elasticsearch writes", *group, groups.len()), &needs);
+        builder.service(
+            qualified(
+                Phrase::new("Elasticsearch searches", "Elasticsearch 搜索"),
+                *group,
+                groups.len(),
+            ),
+            reads,
+        );
+        builder.service(
+            qualified(
+                Phrase::new("Elasticsearch writes", "Elasticsearch 写入"),
+                *group,
+                groups.len(),
+            ),
+            &needs,
+        );
     }
 }
 

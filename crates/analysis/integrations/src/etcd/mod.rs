@@ -10,6 +10,7 @@ use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::leader::Leader;
 use hadr_scenario::neutral_targets::MetadataStore;
 use hadr_status::View;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
@@ -33,12 +34,12 @@ pub(crate) const INTEGRATION: Integration = Integration {
     masking_rules: &[&rules::INVALID_TIMERS],
     headcounts: &[Headcount::new(240, "etcd", "etcd member")],
     voters: &[Voters::all("etcd")],
-    roles: &[RoleInfo::new("etcd", "etcd member").shared()],
+    roles: &[RoleInfo::new("etcd", StaticPhrase::new("etcd member", "etcd 成员")).shared()],
     dependencies: &[Step { rank: 130, add: add_to_graph }],
     procedures: procedures::USAGES,
     failures: FAILURES,
     causes: &[Cause::new(330, "etcd/quorum-in-one-domain", "etcd", Harm::Outage)],
-    service_owners: &[("etcd-", "etcd")],
+    service_owners: &[("etcd-", StaticPhrase::verbatim("etcd"))],
     lower_case_names: &["etcd"],
     invariants: &[(180, hadr_etcd::invariants::ACTIONS), (300, hadr_etcd::invariants::RESPONSES)],
     backups: &[(70, BackupSystem { name: "etcd", roles: &["etcd"] })],
@@ -74,9 +75,27 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(420, "etcd leader host loss", "etcd", "etcd-leader", HOST),
-    Failure::new(430, "etcd leader hang", "etcd", "etcd-leader", HANG),
-    Failure::new(440, "etcd leader partition", "etcd-client", "etcd-leader", PARTITION),
+    Failure::new(
+        420,
+        StaticPhrase::new("etcd leader host loss", "etcd 主节点主机断电"),
+        "etcd",
+        "etcd-leader",
+        HOST,
+    ),
+    Failure::new(
+        430,
+        StaticPhrase::new("etcd leader hang", "etcd 主节点挂起"),
+        "etcd",
+        "etcd-leader",
+        HANG,
+    ),
+    Failure::new(
+        440,
+        StaticPhrase::new("etcd leader partition", "etcd 主节点网络分区"),
+        "etcd-client",
+        "etcd-leader",
+        PARTITION,
+    ),
 ];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
@@ -84,7 +103,8 @@ fn add_to_graph(builder: &mut Builder<'_>) {
     let server = builder.design.of_role("kube-apiserver").next();
     for (group, members) in &groups {
         let needs = [builder.quorum(majority(members), members)];
-        let node = builder.service(&qualified("etcd", *group, groups.len()), &needs);
+        let node =
+            builder.service(qualified(Phrase::verbatim("etcd"), *group, groups.len()), &needs);
         if builder.etcd.is_none() || server.is_some_and(|one| one.group.as_deref() == *group) {
             builder.etcd = Some(node);
         }

@@ -17,6 +17,7 @@ use hadr_import::inventory::unassessed::{SERVER_TEMPLATE, hides_servers};
 use hadr_import::{Draft, FileFlag, SourceFile};
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::resolve_path;
+use hadr_text::Phrase;
 
 use super::site_file;
 use super::stack::{Stack, has_known_backends};
@@ -229,8 +230,13 @@ fn stack(draft: &mut Draft<'_>, export: &Export) -> Result<Stack, Diagnostic> {
         let bytes = draft.reader.read(path).unwrap_or_default();
         if hides_servers(&String::from_utf8_lossy(&bytes)) {
             let place = SourcePos { source: draft.read_file(path)?.source, offset: 0 };
-            let reason = SERVER_TEMPLATE;
-            draft.cluster.omit(place, "some HAProxy backends", reason, Bearing::Findings);
+            let reason = SERVER_TEMPLATE.into();
+            draft.cluster.omit(
+                place,
+                Phrase::new("some HAProxy backends", "部分 HAProxy 后端"),
+                reason,
+                Bearing::Findings,
+            );
         }
     }
     stack.mysql_servers = mysql_servers::find(stack.my_cnf.as_deref().unwrap_or_default(), draft);

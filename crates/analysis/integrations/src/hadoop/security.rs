@@ -29,10 +29,7 @@ pub(crate) fn prepare(draft: &mut Draft<'_>) {
     let has_kdc = draft.cluster.count(KDC) != 0;
     if let Some(place) = kerberos_setting(draft).filter(|_| !has_kdc) {
         draft.note(place, "pass --krb5-conf to simulate Kerberos and TLS");
-        draft
-            .cluster
-            .unassessed
-            .push((place, hadr_import::inventory::unassessed::KERBEROS.to_string()));
+        draft.cluster.unassessed.push((place, hadr_import::inventory::unassessed::KERBEROS.into()));
     }
     let keys = &mut draft.properties[0];
     let is_znode_key =

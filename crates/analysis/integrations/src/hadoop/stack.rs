@@ -14,6 +14,7 @@ use hadr_import::importer::cluster::{Cluster, ImportedProcess, sanitize_name};
 use hadr_import::inventory::hosts::HostTable;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use hadr_scenario::vocabulary::Vocabulary;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::hiveserver2::import as hiveserver2;
 use crate::hms::import as hive;
@@ -156,7 +157,10 @@ impl Stack {
                 match cluster.runs(METASTORE, &host) {
                     true => cluster.facts.refer(METASTORE, &host, place),
                     false => {
-                        let reason = "clients call only the Metastores that they name";
+                        let reason = StaticPhrase::new(
+                            "clients call only the Metastores that they name",
+                            "客户端只访问其指明的 Metastore",
+                        );
                         cluster.facts.state_unmodelled(METASTORE, (&host, place), reason);
                     }
                 }
@@ -226,9 +230,17 @@ impl Stack {
         let is_known = self.patroni.is_some() || self.my_cnf.is_some();
         let mut pools = self.sections(POSTGRESQL_PORTS).filter(|pool| 1 < pool.servers.len());
         if let Some(pool) = pools.next().filter(|_| !is_known) {
-            let reason = "no file shows how these servers replicate and fail over; pass each \
-                          member's patroni.yml";
-            cluster.omit(pool.place, "PostgreSQL's failover", reason, Bearing::Findings);
+            let reason = Phrase::new(
+                "no file shows how these servers replicate and fail over; pass each \
+                          member's patroni.yml",
+                "没有文件说明这些服务器如何复制和切换，请传入每个成员的 patroni.yml",
+            );
+            cluster.omit(
+                pool.place,
+                Phrase::new("PostgreSQL's failover", "PostgreSQL 的故障切换"),
+                reason,
+                Bearing::Findings,
+            );
             UNKNOWN_POSTGRESQL.report(cluster, pool.place);
             cluster.behind_vip.push(DATABASE);
         }
@@ -264,7 +276,9 @@ impl Stack {
                 format!("skipping `{}`: its servers differ from those of `{title}`", other.title);
             cluster.note(other.place, &note);
             for server in other.servers.iter().filter(|server| !pool.contains(&server.host)) {
-                let (host, reason) = (sanitize_name(&server.host), "clients use another section");
+                let host = sanitize_name(&server.host);
+                let reason =
+                    StaticPhrase::new("clients use another section", "客户端使用的是另一个配置段");
                 cluster.facts.state_unmodelled("backend", (&host, server.place), reason);
             }
         }
@@ -348,11 +362,14 @@ impl Stack {
                 cluster.note(line.place, note);
             } else {
                 NO_ACKNOWLEDGEMENT.report(cluster, line.place);
-                let reason = "the simulated replicas acknowledge each commit; enable \
-                              rpl_semi_sync_slave_enabled in their files";
+                let reason = Phrase::new(
+                    "the simulated replicas acknowledge each commit; enable \
+                              rpl_semi_sync_slave_enabled in their files",
+                    "仿真假定副本会确认每次提交，请在其文件中开启 rpl_semi_sync_slave_enabled",
+                );
                 cluster.omit(
                     line.place,
-                    "replicas that do not acknowledge",
+                    Phrase::new("replicas that do not acknowledge", "副本不发送确认"),
                     reason,
                     Bearing::Figures,
                 );
@@ -548,7 +565,11 @@ fn add_impala_daemons(
                 &format!("importing only one {role}: a second needs --enable_{role}_ha"),
             );
             for (host, place) in hosts.split_off(count) {
-                cluster.facts.state_unmodelled(role, (&host, place), "its HA flag is not set");
+                cluster.facts.state_unmodelled(
+                    role,
+                    (&host, place),
+                    StaticPhrase::new("its HA flag is not set", "它未设置高可用选项"),
+                );
             }
         }
         for (host, place) in &hosts {

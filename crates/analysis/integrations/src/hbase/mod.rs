@@ -20,7 +20,7 @@ use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::metastore_store::RowStore;
 use hadr_scenario::warm_up::Activation;
 use hadr_status::{Access, View};
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
@@ -77,8 +77,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Headcount::new(200, "hbase-regionserver", "RegionServer"),
     ],
     roles: &[
-        RoleInfo::new("hbase-master", "HBase Master").shared(),
-        RoleInfo::new("hbase-regionserver", "RegionServer").shared(),
+        RoleInfo::new("hbase-master", StaticPhrase::verbatim("HBase Master")).shared(),
+        RoleInfo::new("hbase-regionserver", StaticPhrase::verbatim("RegionServer")).shared(),
     ],
     exempt: &[
         ("hbase-name", Exemption::Address),
@@ -96,7 +96,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     config_files: &[(40, rollout::HBASE_SITE)],
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
-    service_owners: &[("hbase-", "HBase")],
+    service_owners: &[("hbase-", StaticPhrase::verbatim("HBase"))],
     invariants: &[(60, hadr_hbase::invariants::ACTIONS)],
     backups: &[(20, BackupSystem { name: "hbase", roles: &["hbase-master"] })],
     leaders: &[Leader { service_prefix: "hbase-", selector: "active-hbase-master" }],
@@ -185,10 +185,34 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(270, "HBase Master crash", "hbase-master", "active-hbase-master", CRASH),
-    Failure::new(280, "HBase Master host loss", "hbase-master", "active-hbase-master", HOST),
-    Failure::new(290, "RegionServer crash", "hbase-regionserver", "hbase-meta-server", CRASH),
-    Failure::new(300, "RegionServer host loss", "hbase-regionserver", "hbase-meta-server", HOST),
+    Failure::new(
+        270,
+        StaticPhrase::new("HBase Master crash", "HBase Master 进程崩溃"),
+        "hbase-master",
+        "active-hbase-master",
+        CRASH,
+    ),
+    Failure::new(
+        280,
+        StaticPhrase::new("HBase Master host loss", "HBase Master 主机断电"),
+        "hbase-master",
+        "active-hbase-master",
+        HOST,
+    ),
+    Failure::new(
+        290,
+        StaticPhrase::new("RegionServer crash", "RegionServer 进程崩溃"),
+        "hbase-regionserver",
+        "hbase-meta-server",
+        CRASH,
+    ),
+    Failure::new(
+        300,
+        StaticPhrase::new("RegionServer host loss", "RegionServer 主机断电"),
+        "hbase-regionserver",
+        "hbase-meta-server",
+        HOST,
+    ),
 ];
 
 const TUNINGS: &[Tuning] = &[
@@ -196,10 +220,16 @@ const TUNINGS: &[Tuning] = &[
         risk: 160,
         role: "hbase-regionserver",
         keys: &[("zookeeper.session.timeout", "20000", "10000")],
-        effect: "ZooKeeper detects a failed HBase daemon sooner",
-        caution: "a Master or RegionServer that pauses for this long exits",
+        effect: StaticPhrase::new(
+            "ZooKeeper detects a failed HBase daemon sooner",
+            "ZooKeeper 会更快发现故障的 HBase 守护进程",
+        ),
+        caution: StaticPhrase::new(
+            "a Master or RegionServer that pauses for this long exits",
+            "停顿这么久的 Master 或 RegionServer 会退出",
+        ),
         pauses: &[Pause {
-            daemon: "RegionServer",
+            daemon: StaticPhrase::verbatim("RegionServer"),
             selector: "hbase-meta-server",
             role: "hbase-regionserver",
             seconds: [7, 15, 30, 60],
@@ -210,8 +240,14 @@ const TUNINGS: &[Tuning] = &[
         risk: 170,
         role: "hbase-regionserver",
         keys: &[("hbase.rpc.timeout", "20000", "10000")],
-        effect: "HBase clients give up sooner on a server that does not respond",
-        caution: "slower calls time out and are sent again",
+        effect: StaticPhrase::new(
+            "HBase clients give up sooner on a server that does not respond",
+            "HBase 客户端会更快放弃无响应的服务器",
+        ),
+        caution: StaticPhrase::new(
+            "slower calls time out and are sent again",
+            "较慢的调用会超时并被重发",
+        ),
         ..Tuning::PLAIN
     },
 ];
@@ -229,9 +265,12 @@ fn add_to_graph(builder: &mut Builder<'_>) {
 
         let name = |service| qualified(service, *group, groups.len());
         let with_master = [needs.clone(), vec![builder.quorum(1, masters)]].concat();
-        let control = builder.service(&name("HBase control plane"), &with_master);
+        let control = builder
+            .service(name(Phrase::new("HBase control plane", "HBase 控制平面")), &with_master);
         needs.push(Some(builder.takeover(&servers, Some(control))));
-        first.get_or_insert(builder.service(&name("HBase reads and writes"), &needs));
+        first.get_or_insert(
+            builder.service(name(Phrase::new("HBase reads and writes", "HBase 读写")), &needs),
+        );
     }
 
     if builder.metastore_system() == Some("hbase") {

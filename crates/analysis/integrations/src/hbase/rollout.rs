@@ -4,6 +4,7 @@ use crate::config_files::{ConfigFile, Managed, Syntax};
 use crate::hdfs::rollout::{CORE_CLIENT, HDFS_CLIENT};
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, Daemons, Keys};
+use hadr_text::StaticPhrase;
 
 pub(super) const HBASE_SITE: ConfigFile = ConfigFile {
     name: "hbase-site.xml",
@@ -21,16 +22,16 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 90,
         role: "hbase-master",
-        name: "HBase Masters",
-        order: "the backups first",
+        name: StaticPhrase::new("HBase Masters", "HBase Master"),
+        order: StaticPhrase::new("the backups first", "先重启备用节点"),
         reads: &[(HBASE_SITE, ALL_KEYS), CORE_CLIENT, HDFS_CLIENT, KERBEROS],
         ..Daemons::PLAIN
     },
     Daemons {
         rank: 100,
         role: "hbase-regionserver",
-        name: "RegionServers",
-        order: "moving the regions off each first",
+        name: StaticPhrase::new("RegionServers", "RegionServer"),
+        order: StaticPhrase::new("moving the regions off each first", "每次先迁走其上的 Region"),
         reads: &[(HBASE_SITE, ALL_KEYS), CORE_CLIENT, HDFS_CLIENT, KERBEROS],
         ..Daemons::PLAIN
     },

@@ -133,13 +133,13 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Storage::new("datanode", "its blocks"),
     ],
     roles: &[
-        RoleInfo::new("namenode", "NameNode").shared(),
-        RoleInfo::new("secondary-namenode", "Secondary NameNode"),
-        RoleInfo::new("zkfc", "ZKFC"),
-        RoleInfo::new("router", "router"),
-        RoleInfo::new("journalnode", "JournalNode"),
-        RoleInfo::new("filer", "NFS server"),
-        RoleInfo::new("datanode", "DataNode"),
+        RoleInfo::new("namenode", StaticPhrase::verbatim("NameNode")).shared(),
+        RoleInfo::new("secondary-namenode", StaticPhrase::verbatim("Secondary NameNode")),
+        RoleInfo::new("zkfc", StaticPhrase::verbatim("ZKFC")),
+        RoleInfo::new("router", StaticPhrase::new("router", "Router")),
+        RoleInfo::new("journalnode", StaticPhrase::verbatim("JournalNode")),
+        RoleInfo::new("filer", StaticPhrase::new("NFS server", "NFS 服务器")),
+        RoleInfo::new("datanode", StaticPhrase::verbatim("DataNode")),
     ],
     exempt: &[
         ("sshd", Exemption::Tool),
@@ -171,7 +171,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
     limits: &[(20, rollout::LIMITS)],
-    service_owners: &[("hdfs-", "HDFS")],
+    service_owners: &[("hdfs-", StaticPhrase::verbatim("HDFS"))],
     lower_case_names: &["sshfence"],
     invariants: &[
         (20, hadr_hdfs::invariants::JOURNAL_AND_ZKFC_ACTIONS),
@@ -322,17 +322,70 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(10, "NameNode crash", "namenode", "active-namenode", CRASH),
-    Failure::new(20, "NameNode hang", "namenode", "active-namenode", HANG),
-    Failure::new(30, "NameNode host loss", "namenode", "active-namenode", HOST),
-    Failure::new(40, "NameNode partition", "zkfc", "active-namenode", ISOLATED),
-    Failure::new(50, "ZKFC partition", "zkfc", "active-namenode", NO_CONTROL),
+    Failure::new(
+        10,
+        StaticPhrase::new("NameNode crash", "NameNode 进程崩溃"),
+        "namenode",
+        "active-namenode",
+        CRASH,
+    ),
+    Failure::new(
+        20,
+        StaticPhrase::new("NameNode hang", "NameNode 挂起"),
+        "namenode",
+        "active-namenode",
+        HANG,
+    ),
+    Failure::new(
+        30,
+        StaticPhrase::new("NameNode host loss", "NameNode 主机断电"),
+        "namenode",
+        "active-namenode",
+        HOST,
+    ),
+    Failure::new(
+        40,
+        StaticPhrase::new("NameNode partition", "NameNode 网络分区"),
+        "zkfc",
+        "active-namenode",
+        ISOLATED,
+    ),
+    Failure::new(
+        50,
+        StaticPhrase::new("ZKFC partition", "故障切换控制器（ZKFC）网络分区"),
+        "zkfc",
+        "active-namenode",
+        NO_CONTROL,
+    ),
     // The last JournalNode is the least likely to share its host with a NameNode.
-    Failure::host_of(60, "JournalNode host loss", "journalnode").last(),
-    Failure::host_of(70, "NFS server loss", "filer"),
-    Failure::new(110, "DataNode host loss", "datanode", "busiest-datanode", HOST),
-    Failure::new(160, "router crash", "router", "busiest-router", CRASH),
-    Failure::new(170, "router host loss", "router", "busiest-router", HOST),
+    Failure::host_of(
+        60,
+        StaticPhrase::new("JournalNode host loss", "JournalNode 主机断电"),
+        "journalnode",
+    )
+    .last(),
+    Failure::host_of(70, StaticPhrase::new("NFS server loss", "NFS 服务器失效"), "filer"),
+    Failure::new(
+        110,
+        StaticPhrase::new("DataNode host loss", "DataNode 主机断电"),
+        "datanode",
+        "busiest-datanode",
+        HOST,
+    ),
+    Failure::new(
+        160,
+        StaticPhrase::new("router crash", "Router 进程崩溃"),
+        "router",
+        "busiest-router",
+        CRASH,
+    ),
+    Failure::new(
+        170,
+        StaticPhrase::new("router host loss", "Router 主机断电"),
+        "router",
+        "busiest-router",
+        HOST,
+    ),
 ];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
@@ -344,7 +397,12 @@ fn add_to_graph(builder: &mut Builder<'_>) {
     // With several nameservices, the one that holds the warehouse is unknown.
     builder.hdfs = match all[..] {
         [] | [_] => all.first().copied(),
-        _ => Some(builder.graph.some_of(Kind::Condition, "any nameservice", 1, &all)),
+        _ => Some(builder.graph.some_of(
+            Kind::Condition,
+            Phrase::new("any nameservice", "任一名称服务"),
+            1,
+            &all,
+        )),
     };
 }
 
@@ -360,7 +418,11 @@ fn add_nameservice<'a>(
         needs.extend(service.servers.first().map(|one| builder.ensembles[&one.group.as_deref()]));
         let controllers = builder.design.of_role("zkfc").filter(|it| it.group.as_deref() == *name);
         needs.extend(builder.quorum(1, &Vec::from_iter(controllers)));
-        builder.graph.all_of(Kind::Condition, "automatic NameNode failover", &needs)
+        builder.graph.all_of(
+            Kind::Condition,
+            Phrase::new("automatic NameNode failover", "NameNode 自动故障切换"),
+            &needs,
+        )
     });
 
     let serves = |one: &&ProcessSpec| one.group.is_none() || one.group.as_deref() == *name;
@@ -394,7 +456,7 @@ fn add_nameservice<'a>(
         // A journal plugin has quorums of its own.
         needs.extend(builder.cut_sets("writing", *name).into_iter().map(Some));
     }
-    builder.service(&qualified("HDFS", *name, count), &needs)
+    builder.service(qualified(Phrase::verbatim("HDFS"), *name, count), &needs)
 }
 
 fn reads_namespace(view: &dyn View, client: &Placed) -> Check {

@@ -4,6 +4,7 @@ use crate::config_files::{ConfigFile, KeyOrigin, Managed, Syntax};
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, ANY_ORDER, Daemons, Keys, Limit, STANDBY_FIRST};
 use crate::yarn::rollout::YARN_SITE;
+use hadr_text::StaticPhrase;
 
 pub(crate) const CORE_SITE: ConfigFile = ConfigFile {
     name: "core-site.xml",
@@ -42,8 +43,8 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 20,
         role: "journalnode",
-        name: "JournalNodes",
-        order: "waiting for each to accept edits",
+        name: StaticPhrase::new("JournalNodes", "JournalNode"),
+        order: StaticPhrase::new("waiting for each to accept edits", "每次都等它开始接受编辑"),
         reads: &[(HDFS_SITE, &["dfs.journalnode."]), KERBEROS],
         has_own_files: true,
         ..Daemons::PLAIN
@@ -51,7 +52,7 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 30,
         role: "namenode",
-        name: "NameNodes",
+        name: StaticPhrase::new("NameNodes", "NameNode"),
         order: STANDBY_FIRST,
         reads: &[(CORE_SITE, ALL_KEYS), (HDFS_SITE, ALL_KEYS), KERBEROS],
         has_own_files: true,
@@ -60,8 +61,11 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 40,
         role: "zkfc",
-        name: "ZKFCs",
-        order: "the standby's first; restarting the active's causes a failover",
+        name: StaticPhrase::new("ZKFCs", "故障切换控制器（ZKFC）"),
+        order: StaticPhrase::new(
+            "the standby's first; restarting the active's causes a failover",
+            "先重启备用节点上的；重启主节点上的会引发故障切换",
+        ),
         reads: &[(CORE_SITE, ALL_KEYS), (HDFS_SITE, &["dfs.ha.", "ha.", "ipc."]), KERBEROS],
         has_own_files: true,
         ..Daemons::PLAIN
@@ -69,8 +73,8 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 50,
         role: "datanode",
-        name: "DataNodes",
-        order: "waiting for each to register",
+        name: StaticPhrase::new("DataNodes", "DataNode"),
+        order: StaticPhrase::new("waiting for each to register", "每次都等它完成注册"),
         reads: &[
             IPC,
             (HDFS_SITE, &["dfs.datanode.", "dfs.client.socket-", "dfs.heartbeat.", "ipc."]),
@@ -82,7 +86,7 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 60,
         role: "router",
-        name: "routers",
+        name: StaticPhrase::new("routers", "Router"),
         order: ANY_ORDER,
         reads: &[(CORE_SITE, ALL_KEYS), (HDFS_SITE, ALL_KEYS), KERBEROS],
         ..Daemons::PLAIN
@@ -94,11 +98,17 @@ pub(super) const CLIENT_KEYS: &[Keys] = &[CORE_CLIENT, HDFS_CLIENT];
 pub(super) const LIMITS: &[Limit] = &[
     (
         (HDFS_SITE, &["dfs.replication"]),
-        "existing files keep their replication: raise it with hdfs dfs -setrep -w 3 /",
+        StaticPhrase::new(
+            "existing files keep their replication: raise it with hdfs dfs -setrep -w 3 /",
+            "已有文件的副本数不变，请用 `hdfs dfs -setrep -w 3 /` 提高",
+        ),
     ),
     (
         (CORE_SITE, &["net.topology."]),
-        "install the topology script first; existing blocks stay in their racks",
+        StaticPhrase::new(
+            "install the topology script first; existing blocks stay in their racks",
+            "先安装拓扑脚本；已有数据块仍留在原机架",
+        ),
     ),
 ];
 

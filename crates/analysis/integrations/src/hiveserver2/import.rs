@@ -10,6 +10,7 @@ use hadr_import::inventory::gaps::Hosts::Numbered;
 use hadr_import::inventory::gaps::{Gap, up_to};
 use hadr_import::inventory::hosts::HostTable;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 
 use crate::hms::import::gaps;
 use crate::hms::import::metastore::METASTORE;
@@ -23,10 +24,14 @@ pub(crate) const PORTS: &[&str] = &["10000", "10001"];
 pub(crate) const BIND_HOST: &str = "hive.server2.thrift.bind.host";
 const QUORUM: &str = "hive.zookeeper.quorum";
 
-const HIVE_SERVER: Gap =
-    up_to(1, Numbered("hiveserver2-")).because("no file lists the HiveServer2 instances");
-const DISCOVERED_HIVE_SERVERS: Gap =
-    up_to(2, Numbered("hiveserver2-")).because("no file lists the HiveServer2 instances");
+const HIVE_SERVER: Gap = up_to(1, Numbered("hiveserver2-")).because(StaticPhrase::new(
+    "no file lists the HiveServer2 instances",
+    "没有文件列出 HiveServer2 实例",
+));
+const DISCOVERED_HIVE_SERVERS: Gap = up_to(2, Numbered("hiveserver2-")).because(StaticPhrase::new(
+    "no file lists the HiveServer2 instances",
+    "没有文件列出 HiveServer2 实例",
+));
 
 /// The servers that a cluster manager's export places.
 #[derive(Clone, Default)]
@@ -74,7 +79,14 @@ pub(crate) fn add(
                     cluster
                         .note(*at, "assuming one load balancer with health checks at this address");
                     cluster.facts.state(&host, ImportedProcess::new(PROXY), *at);
-                    cluster.facts.doubt(PROXY, (&host, *at), "the export gives only an address");
+                    cluster.facts.doubt(
+                        PROXY,
+                        (&host, *at),
+                        StaticPhrase::new(
+                            "the export gives only an address",
+                            "导出文件只给出了地址",
+                        ),
+                    );
                 }
                 Err(_) => cluster.facts.lack(PROXY, &proxy::gaps::LOAD_BALANCER, *at),
             }

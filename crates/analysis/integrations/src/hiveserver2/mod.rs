@@ -44,8 +44,11 @@ pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(120, "hiveserver2", "HiveServer2 instance")],
     sole_servers: &[|design| Vec::from_iter(rules::sole_server(design))],
     roles: &[
-        RoleInfo::new("hiveserver2", "HiveServer2").shared(),
-        RoleInfo::new("hiveserver2-proxy", "HiveServer2 proxy"),
+        RoleInfo::new("hiveserver2", StaticPhrase::verbatim("HiveServer2")).shared(),
+        RoleInfo::new(
+            "hiveserver2-proxy",
+            StaticPhrase::new("HiveServer2 proxy", "HiveServer2 的负载均衡器"),
+        ),
     ],
     exempt: &[
         ("hiveserver2-name", Exemption::Address),
@@ -58,7 +61,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     causes: &[Cause::new(260, "hiveserver2/one-server", "hiveserver2", Harm::Outage)],
     assumptions: &[(10, assumptions)],
     restarts: rollout::DAEMONS,
-    service_owners: &[("hive-", "HiveServer2")],
+    service_owners: &[("hive-", StaticPhrase::verbatim("HiveServer2"))],
     invariants: &[(120, hadr_hiveserver2::invariants::ACTIONS)],
     ..Integration::of(hadr_hiveserver2::system::SYSTEM, COVERAGE)
 };
@@ -115,9 +118,25 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(200, "HiveServer2 crash", "hiveserver2", "busiest-hiveserver2", CRASH),
-    Failure::new(210, "HiveServer2 host loss", "hiveserver2", "busiest-hiveserver2", HOST),
-    Failure::host_of(220, "HiveServer2 proxy loss", "hiveserver2-proxy"),
+    Failure::new(
+        200,
+        StaticPhrase::new("HiveServer2 crash", "HiveServer2 进程崩溃"),
+        "hiveserver2",
+        "busiest-hiveserver2",
+        CRASH,
+    ),
+    Failure::new(
+        210,
+        StaticPhrase::new("HiveServer2 host loss", "HiveServer2 主机断电"),
+        "hiveserver2",
+        "busiest-hiveserver2",
+        HOST,
+    ),
+    Failure::host_of(
+        220,
+        StaticPhrase::new("HiveServer2 proxy loss", "HiveServer2 的负载均衡器失效"),
+        "hiveserver2-proxy",
+    ),
 ];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
@@ -130,7 +149,7 @@ fn add_to_graph(builder: &mut Builder<'_>) {
 
     let kerberos = builder.kerberos_if(first, "hive.server2.authentication", "kerberos");
     let needs = [builder.any("hiveserver2"), endpoint, kerberos, builder.metastore];
-    builder.service("HiveServer2", &needs);
+    builder.service(Phrase::verbatim("HiveServer2"), &needs);
 }
 
 fn needs(view: &dyn View, client: &Placed, creates_tables: bool) -> Check {

@@ -8,6 +8,7 @@ use hadr_check::{
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::Override;
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::Phrase;
 
 const ONE_SERVER: Rule = Rule {
     id: "hiveserver2/one-server",
@@ -160,7 +161,7 @@ pub(crate) fn sole_server<'a>(design: &Design<'a>) -> Option<SoleServer<'a>> {
     let host = list.host(host_and_port(&list.value).0);
     let server = design.of_role("zookeeper").find(|it| same_host(design.host(it), host))?;
     Some(SoleServer {
-        user: "new HiveServer2 sessions".into(),
+        user: Phrase::new("new HiveServer2 sessions", "新的 HiveServer2 会话"),
         services: "hive-",
         stops_all: false,
         server,

@@ -16,6 +16,7 @@ use hadr_scenario::leader::Leader;
 use hadr_scenario::reader::limits::SettingLimit;
 use hadr_scenario::warm_up::{Activation, CopyInterval};
 use hadr_status::{Access, Report, View};
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
@@ -47,7 +48,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     counting_rules: &[("statements/one-metastore", "metastore")],
     headcounts: &[Headcount::new(140, "metastore", "Metastore")],
     address_lists: &[("hive.metastore.uris", "9083"), ("metastore.thrift.uris", "9083")],
-    roles: &[RoleInfo::new("metastore", "Metastore")],
+    roles: &[RoleInfo::new("metastore", StaticPhrase::verbatim("Metastore"))],
     exempt: &[("hive-repl", Exemption::Background), ("hive-compactor", Exemption::Background)],
     dependencies: &[Step { rank: 80, add: add_to_graph }],
     procedures: procedures::USAGES,
@@ -57,7 +58,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     config_files: &[(50, rollout::HIVE_SITE)],
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
-    service_owners: &[("hms-", "the Hive Metastore")],
+    service_owners: &[("hms-", StaticPhrase::new("the Hive Metastore", "Hive Metastore"))],
     invariants: &[(110, hadr_hms::invariants::ACTIONS)],
     leaders: &[Leader { service_prefix: "hms-", selector: "primary-database" }],
     setting_limits: &[SettingLimit::new("datanucleus.connectionPool.maxPoolSize", 100_000)],
@@ -93,8 +94,13 @@ const SERVICES: &[Service] = &[
     }),
 ];
 
-const FAILURES: &[Failure] =
-    &[Failure::new(180, "Metastore host loss", "metastore", "busiest-metastore", HOST)];
+const FAILURES: &[Failure] = &[Failure::new(
+    180,
+    StaticPhrase::new("Metastore host loss", "Metastore 主机断电"),
+    "metastore",
+    "busiest-metastore",
+    HOST,
+)];
 
 const TUNINGS: &[Tuning] = &[Tuning {
     risk: 70,
@@ -103,8 +109,14 @@ const TUNINGS: &[Tuning] = &[Tuning {
         ("metastore.client.socket.timeout", "60s", "20s"),
         ("metastore.client.connection.timeout", "10s", "5s"),
     ],
-    effect: "clients leave an unreachable Metastore sooner",
-    caution: "slower Metastore calls, such as dropping a large table, time out",
+    effect: StaticPhrase::new(
+        "clients leave an unreachable Metastore sooner",
+        "客户端会更快离开失联的 Metastore",
+    ),
+    caution: StaticPhrase::new(
+        "slower Metastore calls, such as dropping a large table, time out",
+        "较慢的 Metastore 调用（如删除大表）会超时",
+    ),
     ..Tuning::PLAIN
 }];
 
@@ -115,7 +127,7 @@ fn add_to_graph(builder: &mut Builder<'_>) {
     let kerberos = builder.kerberos_if(first, "metastore.sasl.enabled", "true");
 
     let needs = [servers, proxy, director, builder.metastore, builder.hdfs, kerberos];
-    builder.metastore = Some(builder.service("Hive Metastore", &needs));
+    builder.metastore = Some(builder.service(Phrase::verbatim("Hive Metastore"), &needs));
 }
 
 pub(crate) fn needs(view: &dyn View, user: &Placed, creates_directories: bool) -> Check {

@@ -4,6 +4,7 @@ use crate::config_files::{ConfigFile, Managed, Syntax};
 use crate::hdfs::rollout::{CORE_CLIENT, HDFS_CLIENT};
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, ANY_ORDER, Daemons, Keys};
+use hadr_text::StaticPhrase;
 
 pub(crate) const HIVE_SITE: ConfigFile = ConfigFile {
     name: "hive-site.xml",
@@ -20,7 +21,7 @@ pub(crate) const HIVE_SITE: ConfigFile = ConfigFile {
 pub(super) const DAEMONS: &[Daemons] = &[Daemons {
     rank: 110,
     role: "metastore",
-    name: "Metastores",
+    name: StaticPhrase::new("Metastores", "Metastore"),
     order: ANY_ORDER,
     reads: &[(HIVE_SITE, ALL_KEYS), CORE_CLIENT, HDFS_CLIENT, KERBEROS],
     ..Daemons::PLAIN

@@ -13,7 +13,7 @@ use hadr_recovery::stores::{Finder, Group, Store};
 use hadr_scenario::leader::Leader;
 use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Report, View};
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
@@ -45,9 +45,9 @@ pub(crate) const INTEGRATION: Integration = Integration {
         Headcount::new(180, "impalad", "Impala daemon"),
     ],
     roles: &[
-        RoleInfo::new("statestored", "statestored"),
-        RoleInfo::new("catalogd", "catalogd"),
-        RoleInfo::new("impalad", "impalad"),
+        RoleInfo::new("statestored", StaticPhrase::verbatim("statestored")),
+        RoleInfo::new("catalogd", StaticPhrase::verbatim("catalogd")),
+        RoleInfo::new("impalad", StaticPhrase::verbatim("impalad")),
     ],
     exempt: &[("statestore-address", Exemption::Address), ("impala-name", Exemption::Address)],
     dependencies: &[Step { rank: 100, add: add_to_graph }],
@@ -58,7 +58,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     tunings: TUNINGS,
     config_files: &[(90, rollout::IMPALA_FLAGS)],
     restarts: rollout::DAEMONS,
-    service_owners: &[("sql-", "Impala")],
+    service_owners: &[("sql-", StaticPhrase::verbatim("Impala"))],
     lower_case_names: &["impalad", "catalogd", "statestored"],
     invariants: &[(140, hadr_impala::invariants::ACTIONS), (250, hadr_impala::invariants::STATES)],
     leaders: &[Leader { service_prefix: "sql-", selector: "active-catalogd" }],
@@ -115,17 +115,41 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(240, "impalad host loss", "impalad", "busiest-impalad", HOST),
-    Failure::new(250, "catalogd crash", "catalogd", "active-catalogd", CRASH),
-    Failure::new(260, "statestored crash", "statestored", "active-statestored", CRASH),
+    Failure::new(
+        240,
+        StaticPhrase::new("impalad host loss", "impalad 主机断电"),
+        "impalad",
+        "busiest-impalad",
+        HOST,
+    ),
+    Failure::new(
+        250,
+        StaticPhrase::new("catalogd crash", "catalogd 进程崩溃"),
+        "catalogd",
+        "active-catalogd",
+        CRASH,
+    ),
+    Failure::new(
+        260,
+        StaticPhrase::new("statestored crash", "statestored 进程崩溃"),
+        "statestored",
+        "active-statestored",
+        CRASH,
+    ),
 ];
 
 const TUNINGS: &[Tuning] = &[Tuning {
     risk: 90,
     role: "impalad",
     keys: &[("statestore_max_missed_heartbeats", "5", "3")],
-    effect: "queries stop using an unreachable impalad sooner",
-    caution: "a shorter pause of an impalad cancels its queries",
+    effect: StaticPhrase::new(
+        "queries stop using an unreachable impalad sooner",
+        "查询会更快停用失联的 impalad",
+    ),
+    caution: StaticPhrase::new(
+        "a shorter pause of an impalad cancels its queries",
+        "impalad 更短的停顿就会取消其查询",
+    ),
     value: |design, impalad, key| {
         let statestored = design.of_role("statestored").next();
         design.effective_value(statestored.unwrap_or(impalad), key)
@@ -140,10 +164,10 @@ fn add_to_graph(builder: &mut Builder<'_>) {
     let needed = if proxy.is_some() { 1 } else { daemons.len() };
     let Some(daemons) = builder.quorum(needed, &daemons) else { return };
     let needs = [Some(daemons), proxy, builder.hdfs];
-    let queries = builder.service("Impala queries", &needs);
+    let queries = builder.service(Phrase::new("Impala queries", "Impala 查询"), &needs);
     let needs =
         [Some(queries), builder.any("catalogd"), builder.any("statestored"), builder.metastore];
-    builder.service("Impala metadata updates", &needs);
+    builder.service(Phrase::new("Impala metadata updates", "Impala 元数据更新"), &needs);
 }
 
 fn needs(view: &dyn View, client: &Placed) -> Check {

@@ -5,6 +5,7 @@ use crate::hdfs::rollout::{CORE_CLIENT, HDFS_CLIENT};
 use crate::hms::rollout::HIVE_SITE;
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, Daemons};
+use hadr_text::StaticPhrase;
 
 pub(super) const IMPALA_FLAGS: ConfigFile = ConfigFile {
     name: "impala.flags",
@@ -21,8 +22,11 @@ pub(super) const IMPALA_FLAGS: ConfigFile = ConfigFile {
 pub(super) const DAEMONS: &[Daemons] = &[Daemons {
     rank: 130,
     role: "impalad",
-    name: "Impala",
-    order: "statestored, catalogd and then each impalad, which ends its queries",
+    name: StaticPhrase::verbatim("Impala"),
+    order: StaticPhrase::new(
+        "statestored, catalogd and then each impalad, which ends its queries",
+        "依次为 statestored、catalogd 和每个 impalad，后者的查询会中断",
+    ),
     reads: &[(IMPALA_FLAGS, ALL_KEYS), (HIVE_SITE, ALL_KEYS), CORE_CLIENT, HDFS_CLIENT, KERBEROS],
     spans_roles: true,
     ..Daemons::PLAIN

@@ -22,12 +22,12 @@ use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::{Access, View};
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
 use crate::consequences::sessions::Session;
-use crate::dependencies::{Builder, Step, majority, qualified};
+use crate::dependencies::{Builder, Step, counted, majority, qualified};
 use crate::failures::{CRASH, Failure, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Family::{Clock, Dns, Load, LostFiles, SlowDisk};
@@ -87,8 +87,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
     voters: &[Voters::all("kafka-controller")],
     storage: &[Storage::new("kafka-broker", "its logs").checked_by("kafka/temporary-directory")],
     roles: &[
-        RoleInfo::new("kafka-broker", "Kafka broker").shared(),
-        RoleInfo::new("kafka-controller", "KRaft controller"),
+        RoleInfo::new("kafka-broker", StaticPhrase::new("Kafka broker", "Kafka Broker")).shared(),
+        RoleInfo::new("kafka-controller", StaticPhrase::new("KRaft controller", "KRaft 控制器")),
     ],
     exempt: &[("kafka-name", Exemption::Address), ("mirrormaker", Exemption::Background)],
     dependencies: &[Step { rank: 110, add: add_to_graph }],
@@ -106,7 +106,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
     limits: &[(10, rollout::LIMITS)],
-    service_owners: &[("kafka-", "Kafka")],
+    service_owners: &[("kafka-", StaticPhrase::verbatim("Kafka"))],
     invariants: &[(80, hadr_kafka::invariants::ACTIONS)],
     backups: &[(30, BackupSystem { name: "kafka", roles: &["kafka-broker"] })],
     standby_roles: &[(20, StandbyRole("kafka-broker"))],
@@ -196,16 +196,46 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(330, "Kafka broker crash", "kafka-broker", "partition-leader", CRASH),
-    Failure::new(340, "Kafka broker host loss", "kafka-broker", "partition-leader", HOST),
-    Failure::new(350, "Kafka controller host loss", "kafka-broker", "controller-broker", HOST)
-        .unless("kafka-controller"),
-    Failure::new(360, "KRaft controller crash", "kafka-controller", "kraft-leader", CRASH),
-    Failure::new(370, "KRaft controller host loss", "kafka-controller", "kraft-leader", HOST),
+    Failure::new(
+        330,
+        StaticPhrase::new("Kafka broker crash", "Kafka Broker 进程崩溃"),
+        "kafka-broker",
+        "partition-leader",
+        CRASH,
+    ),
+    Failure::new(
+        340,
+        StaticPhrase::new("Kafka broker host loss", "Kafka Broker 主机断电"),
+        "kafka-broker",
+        "partition-leader",
+        HOST,
+    ),
+    Failure::new(
+        350,
+        StaticPhrase::new("Kafka controller host loss", "Kafka 控制器主机断电"),
+        "kafka-broker",
+        "controller-broker",
+        HOST,
+    )
+    .unless("kafka-controller"),
+    Failure::new(
+        360,
+        StaticPhrase::new("KRaft controller crash", "KRaft 控制器进程崩溃"),
+        "kafka-controller",
+        "kraft-leader",
+        CRASH,
+    ),
+    Failure::new(
+        370,
+        StaticPhrase::new("KRaft controller host loss", "KRaft 控制器主机断电"),
+        "kafka-controller",
+        "kraft-leader",
+        HOST,
+    ),
 ];
 
 const BROKER_PAUSES: &[Pause] = &[Pause {
-    daemon: "Kafka broker",
+    daemon: StaticPhrase::new("Kafka broker", "Kafka Broker"),
     selector: "partition-leader",
     role: BROKER,
     seconds: [5, 8, 15, 30],
@@ -216,16 +246,28 @@ const TUNINGS: &[Tuning] = &[
         risk: 190,
         role: "kafka-controller",
         keys: &[("controller.socket.timeout.ms", "10000", "5000")],
-        effect: "brokers give up sooner on a controller that does not respond",
-        caution: "a large metadata change may time out and be sent again",
+        effect: StaticPhrase::new(
+            "brokers give up sooner on a controller that does not respond",
+            "Broker 会更快放弃无响应的控制器",
+        ),
+        caution: StaticPhrase::new(
+            "a large metadata change may time out and be sent again",
+            "较大的元数据变更可能超时并被重发",
+        ),
         ..Tuning::PLAIN
     },
     Tuning {
         risk: 200,
         role: "kafka-broker",
         keys: &[("request.timeout.ms", "10000", "5000")],
-        effect: "Kafka clients give up sooner on a broker that does not respond",
-        caution: "slow requests are sent again, so every producer must keep idempotence on",
+        effect: StaticPhrase::new(
+            "Kafka clients give up sooner on a broker that does not respond",
+            "Kafka 客户端会更快放弃无响应的 Broker",
+        ),
+        caution: StaticPhrase::new(
+            "slow requests are sent again, so every producer must keep idempotence on",
+            "慢请求会被重发，因此每个生产者都必须保持幂等性开启",
+        ),
         is_allowed: |design, _| is_idempotent(design),
         value: |design, broker, key| {
             let client = design.of_role("kafka-client").next();
@@ -237,8 +279,14 @@ const TUNINGS: &[Tuning] = &[
         risk: 210,
         role: "kafka-broker",
         keys: &[("broker.session.timeout.ms", "9000", "7000")],
-        effect: "the KRaft controller detects a failed broker sooner",
-        caution: "a broker that pauses for this long loses its partitions",
+        effect: StaticPhrase::new(
+            "the KRaft controller detects a failed broker sooner",
+            "KRaft 控制器会更快发现故障的 Broker",
+        ),
+        caution: StaticPhrase::new(
+            "a broker that pauses for this long loses its partitions",
+            "停顿这么久的 Broker 会失去其分区",
+        ),
         pauses: BROKER_PAUSES,
         ..Tuning::PLAIN
     },
@@ -246,8 +294,14 @@ const TUNINGS: &[Tuning] = &[
         risk: 220,
         role: "kafka-broker",
         keys: &[("zookeeper.session.timeout.ms", "10000", "6000")],
-        effect: "ZooKeeper detects a failed Kafka broker sooner",
-        caution: "a broker that pauses for this long loses its partitions",
+        effect: StaticPhrase::new(
+            "ZooKeeper detects a failed Kafka broker sooner",
+            "ZooKeeper 会更快发现故障的 Kafka Broker",
+        ),
+        caution: StaticPhrase::new(
+            "a broker that pauses for this long loses its partitions",
+            "停顿这么久的 Broker 会失去其分区",
+        ),
         pauses: BROKER_PAUSES,
         ..Tuning::PLAIN
     },
@@ -277,8 +331,10 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         let (ensemble, listed) = builder.ensemble_of(brokers[0], "hadr.kafka.zookeeper-servers");
         let quorum = builder.quorum(majority(&voters), &voters).or(ensemble);
         let needs = [quorum, builder.quorum(1, &listed), builder.quorum(1, brokers)];
-        let control =
-            builder.service(&qualified("Kafka control plane", *group, groups.len()), &needs);
+        let control = builder.service(
+            qualified(Phrase::new("Kafka control plane", "Kafka 控制平面"), *group, groups.len()),
+            &needs,
+        );
 
         // With rack awareness, a rack has one replica of a partition, however many brokers.
         let factor = values("default.replication.factor").min().unwrap_or(1);
@@ -296,22 +352,34 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         };
 
         let needed = holders.len().saturating_sub(factor.saturating_sub(min_isr));
-        let name = format!("Kafka replicas: {} of {factor}", min_isr.min(factor));
-        let replicas = builder.graph.some_of(Kind::Quorum, &name, needed, &holders);
+        let name =
+            counted(StaticPhrase::new("Kafka replicas", "Kafka 副本"), min_isr.min(factor), factor);
+        let replicas = builder.graph.some_of(Kind::Quorum, name, needed, &holders);
         let needs = [replicas, builder.takeover(brokers, Some(control))].map(Some);
-        builder.service(&qualified("Kafka writes", *group, groups.len()), &needs);
+        builder.service(
+            qualified(Phrase::new("Kafka writes", "Kafka 写入"), *group, groups.len()),
+            &needs,
+        );
 
         // An internal topic without a spare replica needs every broker.
         let written = design.first_of(&["transaction.state.log.min.isr"]);
         let log_min_isr = written.and_then(|setting| setting.value.parse().ok()).unwrap_or(2);
         for (name, key, needed) in [
-            ("Kafka offset commits", "offsets.topic.replication.factor", min_isr),
-            ("Kafka transactions", "transaction.state.log.replication.factor", log_min_isr),
+            (
+                Phrase::new("Kafka offset commits", "Kafka 位移提交"),
+                "offsets.topic.replication.factor",
+                min_isr,
+            ),
+            (
+                Phrase::new("Kafka transactions", "Kafka 事务"),
+                "transaction.state.log.replication.factor",
+                log_min_isr,
+            ),
         ] {
             let mut factors = design.all_of(key).filter(|setting| setting.family == Some("kafka"));
             if factors.any(|it| it.value.parse().is_ok_and(|factor: usize| factor <= needed)) {
                 let needs = [builder.quorum(brokers.len(), brokers)];
-                builder.service(&qualified(name, *group, groups.len()), &needs);
+                builder.service(qualified(name, *group, groups.len()), &needs);
             }
         }
         // So do the copies that a mirror writes to this cluster.
@@ -322,7 +390,10 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         };
         if workers.any(lacks_spare) {
             let needs = [builder.quorum(brokers.len(), brokers)];
-            builder.service(&qualified("mirroring", *group, groups.len()), &needs);
+            builder.service(
+                qualified(Phrase::new("mirroring", "镜像复制"), *group, groups.len()),
+                &needs,
+            );
         }
     }
 }

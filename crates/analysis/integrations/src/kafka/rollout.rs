@@ -2,6 +2,7 @@
 
 use crate::config_files::{ConfigFile, Managed, Syntax};
 use crate::rollout::{ALL_KEYS, Daemons, Keys, LEADER_LAST, Limit};
+use hadr_text::StaticPhrase;
 
 pub const KAFKA_SERVER: ConfigFile = ConfigFile {
     name: "server.properties",
@@ -27,7 +28,7 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 140,
         role: "kafka-controller",
-        name: "KRaft controllers",
+        name: StaticPhrase::new("KRaft controllers", "KRaft 控制器"),
         order: LEADER_LAST,
         reads: &[(KAFKA_SERVER, ALL_KEYS)],
         ..Daemons::PLAIN
@@ -35,8 +36,11 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 150,
         role: "kafka-broker",
-        name: "Kafka brokers",
-        order: "waiting after each until no partition is under-replicated",
+        name: StaticPhrase::new("Kafka brokers", "Kafka Broker"),
+        order: StaticPhrase::new(
+            "waiting after each until no partition is under-replicated",
+            "每次都等到没有分区缺少副本",
+        ),
         reads: &[(KAFKA_SERVER, ALL_KEYS)],
         ..Daemons::PLAIN
     },
@@ -47,23 +51,41 @@ pub(super) const CLIENT_KEYS: &[Keys] = &[(KAFKA_PRODUCER, ALL_KEYS)];
 pub(super) const LIMITS: &[Limit] = &[
     (
         (KAFKA_SERVER, &["default.replication.factor", "min.insync.replicas"]),
-        "existing topics keep their replicas: first reassign them to at least 3 brokers \
+        StaticPhrase::new(
+            "existing topics keep their replicas: first reassign them to at least 3 brokers \
          (kafka-reassign-partitions.sh), or min.insync.replicas can block their writes",
+            "已有主题的副本不变：先用 kafka-reassign-partitions.sh 把它们分配到至少 3 个 Broker，\
+             否则 min.insync.replicas 可能阻塞其写入",
+        ),
     ),
     (
         (KAFKA_SERVER, &["offsets.topic."]),
-        "an existing __consumer_offsets topic keeps its replicas: first reassign it to 3 brokers",
+        StaticPhrase::new(
+            "an existing __consumer_offsets topic keeps its replicas: first reassign it to 3 \
+             brokers",
+            "已有的 __consumer_offsets 主题副本不变：先把它分配到 3 个 Broker",
+        ),
     ),
     (
         (KAFKA_SERVER, &["transaction.state."]),
-        "an existing __transaction_state topic keeps its replicas: first reassign it to 3 brokers",
+        StaticPhrase::new(
+            "an existing __transaction_state topic keeps its replicas: first reassign it to 3 \
+             brokers",
+            "已有的 __transaction_state 主题副本不变：先把它分配到 3 个 Broker",
+        ),
     ),
     (
         (KAFKA_SERVER, &["min.insync.replicas", "unclean.leader."]),
-        "a value set on a topic or with kafka-configs.sh overrides this file",
+        StaticPhrase::new(
+            "a value set on a topic or with kafka-configs.sh overrides this file",
+            "主题上或用 kafka-configs.sh 设置的值优先于该文件",
+        ),
     ),
     (
         (KAFKA_PRODUCER, &["request.timeout.ms"]),
-        "admin clients and consumers have their own files: set request.timeout.ms there too",
+        StaticPhrase::new(
+            "admin clients and consumers have their own files: set request.timeout.ms there too",
+            "管理客户端和消费者有各自的配置文件，其中也要设置 request.timeout.ms",
+        ),
     ),
 ];

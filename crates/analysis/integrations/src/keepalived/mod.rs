@@ -15,7 +15,7 @@ use crate::integration::{Exemption, Integration, RoleInfo};
 
 pub(crate) const INTEGRATION: Integration = Integration {
     simplifications: simplifications::ALL,
-    roles: &[RoleInfo::new("metastore-lvs", "LVS director")],
+    roles: &[RoleInfo::new("metastore-lvs", StaticPhrase::new("LVS director", "LVS 调度器"))],
     exempt: &[
         ("metastore-address", Exemption::Address),
         ("metastore-keepalived", Exemption::Address),
@@ -44,4 +44,8 @@ const COVERAGE: Declaration = Declaration {
     exceptions: &[],
 };
 
-const FAILURES: &[Failure] = &[Failure::host_of(380, "LVS director loss", "metastore-lvs")];
+const FAILURES: &[Failure] = &[Failure::host_of(
+    380,
+    StaticPhrase::new("LVS director loss", "LVS 调度器失效"),
+    "metastore-lvs",
+)];

@@ -16,7 +16,7 @@ use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::leader::Leader;
 use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::View;
-use hadr_text::{Phrase, phrase};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use crate::NoteKind;
 use crate::causes::{Cause, Harm};
@@ -40,14 +40,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     notes: &[(NoteKind::NotModelled, |scenario, _| Vec::from_iter(kerberos_without_kdc(scenario)))],
     rule_families: &[(140, rules::FAMILY)],
     headcounts: &[Headcount::new(110, "kdc", "KDC")],
-    roles: &[RoleInfo::new("kdc", "KDC")],
+    roles: &[RoleInfo::new("kdc", StaticPhrase::verbatim("KDC"))],
     dependencies: &[Step { rank: 10, add: add_to_graph }],
     procedures: procedures::USAGES,
     failures: FAILURES,
     causes: &[Cause::new(160, "kerberos/one-kdc", "kdc", Harm::Outage)],
     config_files: &[(110, rollout::KRB5_CONF)],
     client_keys: rollout::CLIENT_KEYS,
-    service_owners: &[("kerberos-", "Kerberos")],
+    service_owners: &[("kerberos-", StaticPhrase::verbatim("Kerberos"))],
     invariants: &[(130, hadr_kerberos::invariants::ACTIONS)],
     backups: &[(90, BackupSystem { name: "kerberos", roles: &["kdc"] })],
     leaders: &[Leader { service_prefix: "kerberos-", selector: "primary-kdc" }],
@@ -74,10 +74,12 @@ const SERVICES: &[Service] = &[
     }),
 ];
 
-const FAILURES: &[Failure] = &[Failure::host_of(230, "KDC host loss", "kdc")];
+const FAILURES: &[Failure] =
+    &[Failure::host_of(230, StaticPhrase::new("KDC host loss", "KDC 主机断电"), "kdc")];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
-    builder.kerberos = builder.any("kdc").map(|kdcs| builder.service("Kerberos", &[Some(kdcs)]));
+    builder.kerberos =
+        builder.any("kdc").map(|kdcs| builder.service(Phrase::verbatim("Kerberos"), &[Some(kdcs)]));
 }
 
 fn primary_kdc(view: &dyn View, kdcs: &Servers<'_>) -> Check {

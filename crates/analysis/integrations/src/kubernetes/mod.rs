@@ -12,7 +12,7 @@ use hadr_recovery::facts::{Facts, Services};
 use hadr_scenario::leader::Leader;
 use hadr_scenario::model::ProcessSpec;
 use hadr_status::View;
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::checks::Headcount;
 use crate::dependencies::{Builder, Step};
@@ -37,16 +37,22 @@ pub(crate) const INTEGRATION: Integration = Integration {
     masking_rules: &[&rules::INVALID_LEASE],
     headcounts: &[Headcount::new(250, "kube-apiserver", "Kubernetes API server")],
     roles: &[
-        RoleInfo::new("kube-apiserver", "API server"),
-        RoleInfo::new("kube-apiserver-proxy", "API server proxy"),
-        RoleInfo::new("kube-controller-manager", "controller manager"),
-        RoleInfo::new("kube-scheduler", "scheduler"),
+        RoleInfo::new("kube-apiserver", StaticPhrase::new("API server", "API 服务器")),
+        RoleInfo::new(
+            "kube-apiserver-proxy",
+            StaticPhrase::new("API server proxy", "API 服务器的负载均衡器"),
+        ),
+        RoleInfo::new(
+            "kube-controller-manager",
+            StaticPhrase::new("controller manager", "控制器管理器"),
+        ),
+        RoleInfo::new("kube-scheduler", StaticPhrase::new("scheduler", "调度器")),
     ],
     exempt: &[("kubectl", Exemption::Tool), ("kube-app", Exemption::Workload)],
     dependencies: &[Step { rank: 140, add: add_to_graph }],
     procedures: procedures::USAGES,
     failures: FAILURES,
-    service_owners: &[("kube-", "Kubernetes")],
+    service_owners: &[("kube-", StaticPhrase::verbatim("Kubernetes"))],
     invariants: &[(200, hadr_kubernetes::invariants::ACTIONS)],
     leaders: &[Leader { service_prefix: "kube-", selector: "leading-controller-manager" }],
     ..Integration::of(hadr_kubernetes::system::SYSTEM, COVERAGE)
@@ -102,16 +108,30 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(450, "API server crash", "kube-apiserver", "busiest-apiserver", CRASH),
-    Failure::host_of(460, "API server proxy loss", "kube-apiserver-proxy"),
+    Failure::new(
+        450,
+        StaticPhrase::new("API server crash", "API 服务器进程崩溃"),
+        "kube-apiserver",
+        "busiest-apiserver",
+        CRASH,
+    ),
+    Failure::host_of(
+        460,
+        StaticPhrase::new("API server proxy loss", "API 服务器的负载均衡器失效"),
+        "kube-apiserver-proxy",
+    ),
     Failure::new(
         470,
-        "controller manager crash",
+        StaticPhrase::new("controller manager crash", "控制器管理器进程崩溃"),
         "kube-controller-manager",
         "leading-controller-manager",
         CRASH,
     ),
-    Failure::host_of(480, "Kubernetes node loss", "kubelet"),
+    Failure::host_of(
+        480,
+        StaticPhrase::new("Kubernetes node loss", "Kubernetes 节点失效"),
+        "kubelet",
+    ),
 ];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
@@ -122,9 +142,9 @@ fn add_to_graph(builder: &mut Builder<'_>) {
 
     let address = builder.any("kube-apiserver-proxy").or_else(|| builder.quorum(1, &[first]));
     let needs = [builder.any("kube-apiserver"), address, builder.quorum(1, &listed), builder.etcd];
-    let api = Some(builder.service("Kubernetes API", &needs));
+    let api = Some(builder.service(Phrase::verbatim("Kubernetes API"), &needs));
     let needs = [api, builder.any("kube-controller-manager"), builder.any("kube-scheduler")];
-    builder.service("Kubernetes pod replacement", &needs);
+    builder.service(Phrase::new("Kubernetes pod replacement", "Kubernetes Pod 重建"), &needs);
 }
 
 fn needs(view: &dyn View, client: &Placed, components: &[&'static str]) -> Check {

@@ -20,7 +20,7 @@ use hadr_scenario::reader::limits::{SettingLimit, SizeLimit};
 use hadr_scenario::reader::metastore_store::RowStore;
 use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::{Access, View};
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 use petgraph::graph::NodeIndex;
 
 use crate::checks::Headcount;
@@ -64,14 +64,14 @@ pub(crate) const INTEGRATION: Integration = Integration {
     ],
     voters: &[Voters::all("kudu-master")],
     roles: &[
-        RoleInfo::new("kudu-master", "Kudu master"),
-        RoleInfo::new("kudu-tserver", "tablet server"),
+        RoleInfo::new("kudu-master", StaticPhrase::new("Kudu master", "Kudu Master")),
+        RoleInfo::new("kudu-tserver", StaticPhrase::new("tablet server", "Tablet 服务器")),
     ],
     exempt: &[("kudu-master-name", Exemption::Address), ("kudu-backup", Exemption::Background)],
     dependencies: &[Step { rank: 70, add: add_as_store }, Step { rank: 120, add: add_to_graph }],
     procedures: procedures::USAGES,
     failures: FAILURES,
-    service_owners: &[("kudu-", "Kudu")],
+    service_owners: &[("kudu-", StaticPhrase::verbatim("Kudu"))],
     invariants: &[(100, hadr_kudu::invariants::ACTIONS)],
     backups: &[(40, BackupSystem { name: "kudu", roles: &["kudu-master"] })],
     standby_roles: &[(30, StandbyRole("kudu-master"))],
@@ -157,8 +157,20 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(310, "Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
-    Failure::new(320, "tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
+    Failure::new(
+        310,
+        StaticPhrase::new("Kudu master host loss", "Kudu Master 主机断电"),
+        "kudu-master",
+        "leading-kudu-master",
+        HOST,
+    ),
+    Failure::new(
+        320,
+        StaticPhrase::new("tablet server host loss", "Tablet 服务器主机断电"),
+        "kudu-tserver",
+        "tablet-leader",
+        HOST,
+    ),
 ];
 
 /// As the Metastore's store, Kudu must precede it.
@@ -183,7 +195,9 @@ fn add_clusters(builder: &mut Builder<'_>) -> Option<NodeIndex> {
         let servers = Vec::from_iter(servers.filter(|one| one.group.as_deref() == *group));
         let needed = needed_servers(builder.design, masters[0], &servers);
         let needs = [builder.quorum(majority(masters), masters), builder.quorum(needed, &servers)];
-        first.get_or_insert(builder.service(&qualified("Kudu", *group, groups.len()), &needs));
+        first.get_or_insert(
+            builder.service(qualified(Phrase::verbatim("Kudu"), *group, groups.len()), &needs),
+        );
     }
     first
 }

@@ -1,6 +1,7 @@
 //! Ties the PBFT journal to hadr's commands.
 
 use hadr_scenario::neutral_targets::MetadataStore;
+use hadr_text::StaticPhrase;
 
 use crate::checks::Headcount;
 use crate::fault_coverage::Coverage::Modelled;
@@ -13,7 +14,7 @@ use crate::quorum_size::Voters;
 pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(50, "pbft-replica", "PBFT replica")],
     voters: &[Voters { fix: "Run four or seven replicas.", ..Voters::all("pbft-replica") }],
-    roles: &[RoleInfo::new("pbft-replica", "PBFT replica")],
+    roles: &[RoleInfo::new("pbft-replica", StaticPhrase::new("PBFT replica", "PBFT 副本"))],
     invariants: &[(160, hadr_research::pbft::invariants::ACTIONS)],
     metadata_stores: &[(
         10,

@@ -10,12 +10,16 @@ use crate::fault_coverage::common::{
     BASIC, DISK, MONOTONIC, NO_CPU, RESOLVED_AGAIN, STATELESS, except,
 };
 use crate::integration::{Integration, RoleInfo};
+use hadr_text::StaticPhrase;
 
 pub(crate) const INTEGRATION: Integration = Integration {
     roles: &[
-        RoleInfo::new("metastore-proxy", "Metastore proxy"),
-        RoleInfo::new("database-proxy", "database proxy"),
-        RoleInfo::new("impala-proxy", "Impala proxy"),
+        RoleInfo::new(
+            "metastore-proxy",
+            StaticPhrase::new("Metastore proxy", "Metastore 的负载均衡器"),
+        ),
+        RoleInfo::new("database-proxy", StaticPhrase::new("database proxy", "数据库的负载均衡器")),
+        RoleInfo::new("impala-proxy", StaticPhrase::new("Impala proxy", "Impala 的负载均衡器")),
     ],
     failures: FAILURES,
     ..Integration::of(hadr_sites::routing::proxy::SYSTEM, COVERAGE)
@@ -33,7 +37,19 @@ const COVERAGE: Declaration = Declaration {
 };
 
 const FAILURES: &[Failure] = &[
-    Failure::host_of(390, "Metastore proxy loss", "metastore-proxy"),
-    Failure::host_of(400, "Impala proxy loss", "impala-proxy"),
-    Failure::host_of(410, "database proxy loss", "database-proxy"),
+    Failure::host_of(
+        390,
+        StaticPhrase::new("Metastore proxy loss", "Metastore 的负载均衡器失效"),
+        "metastore-proxy",
+    ),
+    Failure::host_of(
+        400,
+        StaticPhrase::new("Impala proxy loss", "Impala 的负载均衡器失效"),
+        "impala-proxy",
+    ),
+    Failure::host_of(
+        410,
+        StaticPhrase::new("database proxy loss", "数据库的负载均衡器失效"),
+        "database-proxy",
+    ),
 ];

@@ -17,13 +17,13 @@ use hadr_scenario::Scenario;
 use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::warm_up::CopyInterval;
 use hadr_status::{Report, View};
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 use petgraph::graph::NodeIndex;
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
 use crate::consequences::sessions::Session;
-use crate::dependencies::{Builder, Step, majority};
+use crate::dependencies::{Builder, Step, counted, majority};
 use crate::failures::{Failure, HOST};
 use crate::fault_coverage::Coverage::{Modelled, NotModelled};
 use crate::fault_coverage::Declaration;
@@ -57,11 +57,11 @@ pub(crate) const INTEGRATION: Integration = Integration {
         ..Voters::all("database")
     }],
     roles: &[
-        RoleInfo::new("database", "database"),
-        RoleInfo::new("postgresql", "PostgreSQL"),
-        RoleInfo::new("database-manager", "Orchestrator"),
-        RoleInfo::new("masterha-manager", "MHA manager"),
-        RoleInfo::new("patroni", "Patroni"),
+        RoleInfo::new("database", StaticPhrase::new("database", "数据库")),
+        RoleInfo::new("postgresql", StaticPhrase::verbatim("PostgreSQL")),
+        RoleInfo::new("database-manager", StaticPhrase::verbatim("Orchestrator")),
+        RoleInfo::new("masterha-manager", StaticPhrase::new("MHA manager", "MHA 管理节点")),
+        RoleInfo::new("patroni", StaticPhrase::verbatim("Patroni")),
     ],
     exempt: &[
         ("database-address", Exemption::Address),
@@ -132,8 +132,13 @@ const COVERAGE: Declaration = Declaration {
     ],
 };
 
-const FAILURES: &[Failure] =
-    &[Failure::new(190, "database host loss", "database", "primary-database", HOST)];
+const FAILURES: &[Failure] = &[Failure::new(
+    190,
+    StaticPhrase::new("database host loss", "数据库主机断电"),
+    "database",
+    "primary-database",
+    HOST,
+)];
 
 fn add_to_graph(builder: &mut Builder<'_>) {
     if matches!(builder.metastore_system(), Some("hbase" | "kudu")) {
@@ -164,9 +169,9 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         needs.extend([builder.quorum(1, &servers), Some(builder.takeover(&servers[..1], manager))]);
     }
     let name = if design.of_role("metastore").next().is_some() {
-        "Metastore database"
+        Phrase::new("Metastore database", "Metastore 数据库")
     } else {
-        "database"
+        Phrase::new("database", "数据库")
     };
     builder.metastore = Some(builder.service(name, &needs));
 }
@@ -176,10 +181,11 @@ fn patroni_lock(builder: &mut Builder<'_>) -> Option<NodeIndex> {
     let processes = builder.design.scenario.topology.processes.iter();
     let servers = Vec::from_iter(processes.filter(|process| process.role == "zookeeper"));
     builder.ensembles.values().next().copied().or_else(|| {
-        let name = format!("Patroni's lock: {} of {}", majority(&servers), servers.len());
+        let lock = StaticPhrase::new("Patroni's lock", "Patroni 的锁");
+        let name = counted(lock, majority(&servers), servers.len());
         let nodes = builder.nodes(&servers);
         (!nodes.is_empty())
-            .then(|| builder.graph.some_of(Kind::Quorum, &name, majority(&servers), &nodes))
+            .then(|| builder.graph.some_of(Kind::Quorum, name, majority(&servers), &nodes))
     })
 }
 

@@ -73,7 +73,11 @@ fn ordinary_failures_have_no_warning() {
     ] {
         for kind in ["kill", "power-loss", "stop"] {
             let failure = design.fault(kind, target, "5m");
-            assert_eq!(super::warnings(&failure.scenario()), [], "{failure:?}");
+            assert_eq!(
+                super::warnings(&failure.scenario()),
+                Vec::<hadr_text::Phrase>::new(),
+                "{failure:?}"
+            );
         }
     }
 }

@@ -16,7 +16,7 @@ use hadr_scenario::leader::Leader;
 use hadr_scenario::reader::limits::SizeLimit;
 use hadr_scenario::warm_up::Activation;
 use hadr_status::View;
-use hadr_text::StaticPhrase;
+use hadr_text::{Phrase, StaticPhrase};
 
 use crate::causes::{Cause, Harm};
 use crate::checks::Headcount;
@@ -51,8 +51,8 @@ pub(crate) const INTEGRATION: Integration = Integration {
     headcounts: &[Headcount::new(100, "resourcemanager", "ResourceManager")],
     sole_servers: &[|design| Vec::from_iter(rules::connection::sole_server(design))],
     roles: &[
-        RoleInfo::new("resourcemanager", "ResourceManager").shared(),
-        RoleInfo::new("nodemanager", "NodeManager"),
+        RoleInfo::new("resourcemanager", StaticPhrase::verbatim("ResourceManager")).shared(),
+        RoleInfo::new("nodemanager", StaticPhrase::verbatim("NodeManager")),
     ],
     exempt: &[("rmadmin", Exemption::Tool), ("resourcemanager-name", Exemption::Address)],
     dependencies: &[Step { rank: 40, add: add_to_graph }],
@@ -69,7 +69,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     restarts: rollout::DAEMONS,
     client_keys: rollout::CLIENT_KEYS,
     limits: &[(30, rollout::LIMITS)],
-    service_owners: &[("yarn-", "YARN")],
+    service_owners: &[("yarn-", StaticPhrase::verbatim("YARN"))],
     invariants: &[(50, hadr_yarn::invariants::ACTIONS), (290, hadr_yarn::invariants::RESPONSES)],
     leaders: &[Leader { service_prefix: "yarn-", selector: "active-resourcemanager" }],
     size_limits: &[SizeLimit { size: "yarn-stored-applications", max: 100_000 }],
@@ -125,16 +125,34 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(120, "ResourceManager crash", "resourcemanager", "active-resourcemanager", CRASH),
-    Failure::new(130, "ResourceManager hang", "resourcemanager", "active-resourcemanager", HANG),
+    Failure::new(
+        120,
+        StaticPhrase::new("ResourceManager crash", "ResourceManager 进程崩溃"),
+        "resourcemanager",
+        "active-resourcemanager",
+        CRASH,
+    ),
+    Failure::new(
+        130,
+        StaticPhrase::new("ResourceManager hang", "ResourceManager 挂起"),
+        "resourcemanager",
+        "active-resourcemanager",
+        HANG,
+    ),
     Failure::new(
         140,
-        "ResourceManager host loss",
+        StaticPhrase::new("ResourceManager host loss", "ResourceManager 主机断电"),
         "resourcemanager",
         "active-resourcemanager",
         HOST,
     ),
-    Failure::new(150, "NodeManager host loss", "nodemanager", "busiest-nodemanager", HOST),
+    Failure::new(
+        150,
+        StaticPhrase::new("NodeManager host loss", "NodeManager 主机断电"),
+        "nodemanager",
+        "busiest-nodemanager",
+        HOST,
+    ),
 ];
 
 const TUNINGS: &[Tuning] = &[
@@ -145,16 +163,28 @@ const TUNINGS: &[Tuning] = &[
             ("ipc.client.connect.timeout", "4000", "2000"),
             ("ipc.client.rpc-timeout.ms", "60000", "30000"),
         ],
-        effect: "clients and NodeManagers stop waiting for a failed ResourceManager sooner",
-        caution: "slower RPCs time out, in HDFS too unless you set this in yarn-site.xml only",
+        effect: StaticPhrase::new(
+            "clients and NodeManagers stop waiting for a failed ResourceManager sooner",
+            "客户端和 NodeManager 会更快停止等待故障的 ResourceManager",
+        ),
+        caution: StaticPhrase::new(
+            "slower RPCs time out, in HDFS too unless you set this in yarn-site.xml only",
+            "较慢的 RPC 会超时；除非只在 yarn-site.xml 中设置，HDFS 也受影响",
+        ),
         ..Tuning::PLAIN
     },
     Tuning {
         risk: 120,
         role: "nodemanager",
         keys: &[("yarn.nm.liveness-monitor.expiry-interval-ms", "180000", "90000")],
-        effect: "the containers of a failed NodeManager are replaced sooner",
-        caution: "a shorter pause or partition of a NodeManager kills its containers",
+        effect: StaticPhrase::new(
+            "the containers of a failed NodeManager are replaced sooner",
+            "故障 NodeManager 上的容器会更快被替换",
+        ),
+        caution: StaticPhrase::new(
+            "a shorter pause or partition of a NodeManager kills its containers",
+            "NodeManager 更短的停顿或网络分区就会终止其容器",
+        ),
         ..Tuning::PLAIN
     },
 ];
@@ -187,7 +217,7 @@ fn add_to_graph(builder: &mut Builder<'_>) {
             builder.any("nodemanager"),
             builder.kerberos_if(managers[0], "hadoop.security.authentication", "kerberos"),
         ];
-        builder.service(&qualified("YARN", *group, groups.len()), &needs);
+        builder.service(qualified(Phrase::verbatim("YARN"), *group, groups.len()), &needs);
     }
 }
 

@@ -4,6 +4,7 @@ use crate::config_files::{ConfigFile, Managed, Syntax};
 use crate::hdfs::rollout::{CORE_CLIENT, CORE_SITE, HDFS_CLIENT};
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, Daemons, Keys, Limit, STANDBY_FIRST};
+use hadr_text::StaticPhrase;
 
 pub(crate) const YARN_SITE: ConfigFile = ConfigFile {
     name: "yarn-site.xml",
@@ -23,7 +24,7 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 70,
         role: "resourcemanager",
-        name: "ResourceManagers",
+        name: StaticPhrase::new("ResourceManagers", "ResourceManager"),
         order: STANDBY_FIRST,
         reads: &[(YARN_SITE, ALL_KEYS), (CORE_SITE, ALL_KEYS), HDFS_CLIENT, KERBEROS],
         ..Daemons::PLAIN
@@ -31,8 +32,11 @@ pub(super) const DAEMONS: &[Daemons] = &[
     Daemons {
         rank: 80,
         role: "nodemanager",
-        name: "NodeManagers",
-        order: "which ends their containers unless NodeManager recovery is enabled",
+        name: StaticPhrase::new("NodeManagers", "NodeManager"),
+        order: StaticPhrase::new(
+            "which ends their containers unless NodeManager recovery is enabled",
+            "除非开启了 NodeManager 恢复，其容器会被终止",
+        ),
         reads: &[
             (YARN_SITE, &["ipc.", "yarn.client.", "yarn.nodemanager."]),
             CORE_CLIENT,
@@ -47,5 +51,8 @@ pub(super) const CLIENT_KEYS: &[Keys] =
 
 pub(super) const LIMITS: &[Limit] = &[(
     (YARN_SITE, &["yarn.resourcemanager.recovery.", "yarn.resourcemanager.store."]),
-    "applications that are running at the first restart are not recovered",
+    StaticPhrase::new(
+        "applications that are running at the first restart are not recovered",
+        "第一次重启时正在运行的应用不会被恢复",
+    ),
 )];

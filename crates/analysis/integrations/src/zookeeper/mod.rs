@@ -16,6 +16,7 @@ use hadr_scenario::backup::BackupSystem;
 use hadr_scenario::leader::Leader;
 use hadr_scenario::reader::limits::SizeLimit;
 use hadr_status::View;
+use hadr_text::{Phrase, StaticPhrase};
 use hadr_zookeeper::keys::{ORACLE_PATH, RECONFIG_ENABLED};
 
 use crate::NoteKind;
@@ -67,7 +68,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     goals: &[(20, ensemble::election_goals)],
     voters: &[Voters::all("zookeeper")],
     storage: &[Storage::new("zookeeper", "the transactions that it acknowledged")],
-    roles: &[RoleInfo::new("zookeeper", "ZooKeeper").shared()],
+    roles: &[RoleInfo::new("zookeeper", StaticPhrase::verbatim("ZooKeeper")).shared()],
     exempt: &[
         ("zk-admin", Exemption::Tool),
         ("zk-owner", Exemption::Workload),
@@ -83,7 +84,7 @@ pub(crate) const INTEGRATION: Integration = Integration {
     tunings: TUNINGS,
     config_files: &[(60, rollout::ZOO_CFG)],
     restarts: rollout::DAEMONS,
-    service_owners: &[("zk-", "ZooKeeper")],
+    service_owners: &[("zk-", StaticPhrase::verbatim("ZooKeeper"))],
     invariants: &[
         (10, hadr_zookeeper::invariants::ACTIONS),
         (260, hadr_zookeeper::invariants::STATES),
@@ -133,19 +134,43 @@ const SERVICES: &[Service] = &[
 ];
 
 const FAILURES: &[Failure] = &[
-    Failure::new(80, "ZooKeeper host loss", "zookeeper", "zk-leader", HOST),
-    Failure::new(90, "ZooKeeper crash", "zk-client", "zk-leader", CRASH),
-    Failure::new(100, "ZooKeeper partition", "zk-client", "zk-leader", PARTITION),
+    Failure::new(
+        80,
+        StaticPhrase::new("ZooKeeper host loss", "ZooKeeper 主机断电"),
+        "zookeeper",
+        "zk-leader",
+        HOST,
+    ),
+    Failure::new(
+        90,
+        StaticPhrase::new("ZooKeeper crash", "ZooKeeper 进程崩溃"),
+        "zk-client",
+        "zk-leader",
+        CRASH,
+    ),
+    Failure::new(
+        100,
+        StaticPhrase::new("ZooKeeper partition", "ZooKeeper 网络分区"),
+        "zk-client",
+        "zk-leader",
+        PARTITION,
+    ),
 ];
 
 const TUNINGS: &[Tuning] = &[Tuning {
     risk: 130,
     role: "zookeeper",
     keys: &[("syncLimit", "5", "2")],
-    effect: "followers detect a failed leader sooner",
-    caution: "a shorter pause of the leader causes an election",
+    effect: StaticPhrase::new(
+        "followers detect a failed leader sooner",
+        "从节点会更快发现主节点故障",
+    ),
+    caution: StaticPhrase::new(
+        "a shorter pause of the leader causes an election",
+        "主节点更短的停顿就会引发选举",
+    ),
     pauses: &[Pause {
-        daemon: "ZooKeeper leader",
+        daemon: StaticPhrase::new("ZooKeeper leader", "ZooKeeper 主节点"),
         selector: "zk-leader",
         role: "zookeeper",
         seconds: [3, 7, 15, 45],
@@ -160,7 +185,8 @@ fn add_to_graph(builder: &mut Builder<'_>) {
         let mut needs =
             vec![builder.quorum(if is_weighted { 1 } else { majority(servers) }, servers)];
         needs.extend(builder.cut_sets("election", *group).into_iter().map(Some));
-        let node = builder.service(&qualified("ZooKeeper", *group, groups.len()), &needs);
+        let node =
+            builder.service(qualified(Phrase::verbatim("ZooKeeper"), *group, groups.len()), &needs);
         builder.ensembles.insert(*group, node);
     }
 }

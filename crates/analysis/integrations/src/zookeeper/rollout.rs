@@ -3,6 +3,7 @@
 use crate::config_files::{ConfigFile, Managed, Syntax};
 use crate::kerberos::rollout::KERBEROS;
 use crate::rollout::{ALL_KEYS, Daemons, LEADER_LAST};
+use hadr_text::StaticPhrase;
 
 pub(super) const ZOO_CFG: ConfigFile = ConfigFile {
     name: "zoo.cfg",
@@ -19,7 +20,7 @@ pub(super) const ZOO_CFG: ConfigFile = ConfigFile {
 pub(super) const DAEMONS: &[Daemons] = &[Daemons {
     rank: 10,
     role: "zookeeper",
-    name: "ZooKeeper",
+    name: StaticPhrase::verbatim("ZooKeeper"),
     order: LEADER_LAST,
     reads: &[(ZOO_CFG, ALL_KEYS), KERBEROS],
     ..Daemons::PLAIN

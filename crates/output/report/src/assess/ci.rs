@@ -36,19 +36,19 @@ pub fn results(
         // The runs that an interim result lacks could still miss a target.
         let is_met = outcome.meets(goal).filter(|is_met| !(*is_met && assessment.is_interim));
         let is_met = is_met.filter(|is_met| *is_met || !assessment.may_avoid_misses());
-        result(&failure.name, is_met, claim)
+        result(&failure.name.english, is_met, claim)
     }));
     if results.is_empty() {
         results.push(result("failures", None, "no standard failure applies".to_string()));
     }
     for name in &assessment.untested {
-        results.push(result(name, None, format!("not tested: {name}")));
+        results.push(result(&name.english, None, format!("not tested: {name}")));
     }
     for name in &assessment.broken_services {
         results.push(result(name, None, format!("{name} fails even without a fault")));
     }
     for doubt in &assessment.doubts {
-        let claim = format!("{}. {}", doubts::explanation(doubt), doubts::remedy(doubt));
+        let claim = format!("{}. {}", doubt.explanation(), doubts::remedy(doubt));
         results.push(result(
             &format!("guess ({})", doubt.case),
             doubt.is_certain_miss().then_some(false),

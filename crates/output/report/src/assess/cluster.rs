@@ -1,12 +1,12 @@
 //! The page's section on the cluster: its servers, its diagrams and its single points of failure.
 
 use hadr_assess::ClusterAssessment;
-use hadr_integrations::chinese;
+use hadr_integrations::CLIENT_ONLY;
 use hadr_integrations::graph::{Impact, Kind, role_label};
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::names::{self, some, some_named, some_own};
+use super::names::{self, some, some_own};
 use super::wording::{self, sentence};
 use super::{diagram, placement};
 use crate::format::group_by;
@@ -21,14 +21,17 @@ pub(super) fn cluster(assessment: &ClusterAssessment<'_>) -> Value {
     let cards = racks.iter().take(RACKS_MAX).map(|rack| {
         let groups = Value::from_iter(rack.groups.iter().map(|group| {
             let hosts = both(&some_own(&group.hosts, 3));
-            let roles = Value::from_iter(group.roles.iter().map(|it| both(&names::role(it))));
+            let roles =
+                Value::from_iter(group.roles.iter().map(|label| both(&names::role(*label))));
             json!({ "hosts": hosts, "roles": roles, "weak": group.is_single_point })
         }));
         json!({ "site": rack.site, "name": rack.name, "weak": rack.is_single_point, "of": groups })
     });
     let rows = impacts.iter().take(IMPACTS_MAX).map(|impact| {
-        let daemons = some(impact.daemons.iter().map(|name| daemon(name)), 8);
-        [subject(impact), daemons, some_named(&impact.services, usize::MAX)].each_ref().map(both)
+        let daemons = some(impact.daemons.iter().cloned(), 8);
+        [subject(impact), daemons, Phrase::list(impact.services.iter().cloned())]
+            .each_ref()
+            .map(both)
     });
     let points = wording::single_points(assessment, 12).into_iter().map(sentence);
     let [summary, legend] = roles(assessment);
@@ -60,21 +63,17 @@ fn roles(assessment: &ClusterAssessment<'_>) -> [Phrase; 2] {
     let counts = format!("仿真的服务器：{}", Vec::from_iter(counts).join("、"));
     // A client's files have a fixed sentence instead, which says that no server was checked.
     let design = &assessment.risks.design;
-    let summary = chinese::constant(design).unwrap_or_else(|| Phrase::new(design, counts));
+    let is_client =
+        assessment.inspection.source.import.iter().any(|import| import.imported.client_only);
+    let summary = if is_client { CLIENT_ONLY.into() } else { Phrase::new(design, counts) };
     [summary, Phrase::join(examples, "; ", "；")]
 }
 
-/// The graph names a daemon by its role's label and its own name, which has no space.
-fn daemon(node: &str) -> Phrase {
-    let Some((label, name)) = node.rsplit_once(' ') else { return Phrase::verbatim(node) };
-    let role = chinese::name(label);
-    phrase!("{role} {name}", "{role} `{name}`", role)
-}
-
-fn subject(Impact { kind, name, .. }: &Impact) -> Phrase {
+fn subject(Impact { kind, label, .. }: &Impact) -> Phrase {
+    // A daemon's label starts with its role.
     if *kind == Kind::Daemon {
-        return daemon(name);
+        return label.clone();
     }
-    let noun = chinese::name(kind.name());
-    phrase!("{noun} {name}", "{noun} {name}", noun)
+    let noun = kind.noun();
+    phrase!("{noun} {label}", "{noun} {label}", noun, label)
 }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_assess::ClusterAssessment;
-use hadr_integrations::chinese;
 use hadr_integrations::graph::{DependencyGraph, Kind};
 use hadr_text::Phrase;
 use petgraph::graph::NodeIndex;
@@ -25,19 +24,8 @@ fn needs(graph: &DependencyGraph, node: NodeIndex) -> BTreeSet<NodeIndex> {
     below.collect()
 }
 
-fn service_label(name: &str) -> Value {
-    let Phrase { english, chinese } = chinese::name(name);
-    let clipped = |text: String| String::from_iter(text.chars().take(LABEL_MAX));
-    both(&Phrase::new(clipped(english), clipped(chinese)))
-}
-
-/// The graph names most quorums in the form `NameNode: 1 of 2`.
-fn quorum_label(name: &str) -> Value {
-    let counted = name.split_once(": ").and_then(|(role, count)| {
-        let (needed, all) = count.split_once(" of ")?;
-        Some(Phrase::new(name, format!("{}：{needed}/{all}", chinese::name(role).chinese)))
-    });
-    both(&counted.unwrap_or_else(|| chinese::name(name)))
+fn service_label(name: &Phrase) -> Value {
+    both(&name.map(|text| text.chars().take(LABEL_MAX).collect()))
 }
 
 pub(super) fn layout(ClusterAssessment { graph, impacts, .. }: &ClusterAssessment<'_>) -> Value {
@@ -55,7 +43,7 @@ pub(super) fn layout(ClusterAssessment { graph, impacts, .. }: &ClusterAssessmen
         boxes.push(json!({ "x": 40, "y": centre, "label": label, "weak": exposed.contains(name) }));
         for (row, quorum) in quorums.iter().map(|node| &graph.0[*node]).enumerate() {
             let y = top + row * ROW_HEIGHT + ROW_HEIGHT / 2;
-            let label = quorum_label(&quorum.name);
+            let label = both(&quorum.name);
             boxes.push(json!({ "x": 254, "y": y, "label": label, "weak": quorum.spare == 0 }));
             links.push(format!("M210 {centre}C234 {centre} 224 {y} 253 {y}"));
         }

@@ -13,8 +13,8 @@ pub fn dot(assessment: &ClusterAssessment<'_>) -> String {
     let critical = BTreeSet::from_iter(critical.map(|impact| impact.node));
     let labelled = graph.map(
         |_, node| match node.kind < Kind::Daemon {
-            true => format!("{} {}", node.kind.name(), node.name),
-            false => node.name.clone(),
+            true => format!("{} {}", node.kind.noun(), node.name),
+            false => node.name.to_string(),
         },
         |_, ()| "",
     );

@@ -3,12 +3,12 @@
 use hadr_assess::dr::DrStudy;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, Miss};
-use hadr_integrations::chinese;
+use hadr_integrations::service_label;
 use hadr_recovery::{FailureClass, Figure};
 use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 
-use super::names::{self, figure, some_named, some_own};
+use super::names::{self, figure, some_own};
 use crate::compare::answer::named_design;
 use crate::compare::conclusion::headline;
 use crate::compare::decision::grouped;
@@ -43,7 +43,7 @@ pub(super) fn conclusion(DrStudy { assessment, untested, .. }: &DrStudy) -> Phra
         Some(answer) => chinese_recommendation(assessment, answer),
         None => "未设定目标，因此不推荐方案。请用 --rto 和 --rpo 设定。".to_owned(),
     };
-    let systems = some_named(untested, usize::MAX);
+    let systems = some_own(untested, usize::MAX);
     let gap = (!untested.is_empty() && assessment.recommendation.is_none())
         .then(|| phrase!("Not tested: {systems}.", "未测试：{systems}。", systems));
     let link = assessment.designs.iter().filter_map(|design| design.link_carries_percent).min();
@@ -85,7 +85,7 @@ fn chinese_recommendation(assessment: &Assessment, answer: &Answer) -> String {
     }
     let chosen = answer.designs.iter().find(|it| Some(&it.architecture) == named);
     if let Some(chosen) = chosen.filter(|it| !it.untested_services.is_empty()) {
-        text += &format!("未测试：{}。", some_named(&chosen.untested_services, usize::MAX).chinese);
+        text += &format!("未测试：{}。", some_own(&chosen.untested_services, usize::MAX).chinese);
     }
     let design = assessment.designs.iter().find(|it| Some(&it.architecture) == named);
     let risk = design.and_then(|design| design.split_brain.first());
@@ -130,7 +130,7 @@ pub(super) fn designs(study: &DrStudy) -> Value {
         let name = &design.architecture;
         json!({
             "name": both(&names::design(name)),
-            "about": study.descriptions.get(name).map(|about| both(&chinese::name(about))),
+            "about": study.descriptions.get(name).map(|about| both(&(*about).into())),
             "facts": Value::from_iter(facts(&study.assessment, at).iter().map(both)),
         })
     });
@@ -168,7 +168,7 @@ fn facts(assessment: &Assessment, index: usize) -> Vec<Phrase> {
         ))
     }));
     facts.extend(design.write_latency.first().map(|latency| {
-        let (service, time) = (names::service(&latency.service), names::time(latency.p50_s));
+        let (service, time) = (service_label(&latency.service), names::time(latency.p50_s));
         phrase!("{service} typically take {time}", "{service}通常耗时 {time}", service, time)
     }));
     facts.extend(design.split_brain.first().map(|risk| {

@@ -3,19 +3,18 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
+use hadr_assess::{ClusterAssessment, undecided};
 use hadr_check::{Severity, count_mistakes};
 use hadr_import::Bearing;
-use hadr_integrations::chinese;
 use hadr_recovery::FailureClass;
 use hadr_text::{Phrase, phrase};
 
 use super::leftovers;
-use super::names::{self, some_named};
+use super::names::{self, some};
 use super::rows::{Row, duration, known_rto, rows};
 use super::wording::{self, counted, sentence};
-use crate::check::{coverage, doubts};
+use crate::check::coverage;
 use crate::evidence::Evidence;
 
 pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> Phrase {
@@ -47,7 +46,7 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> Phrase {
 /// Leads the headline if a guess keeps the cluster from a verdict.
 fn doubt(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     if let Some(miss) = assessment.doubts.iter().find(|it| it.is_certain_miss()) {
-        let reason = names::reason(miss.reason);
+        let reason = miss.reason;
         return Some(phrase!(
             "The targets are missed, because {reason}. The other results are for single \
              containers.",
@@ -57,7 +56,7 @@ fn doubt(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     }
     // Settling a guess would not give the figures that are missing.
     let is_cause = assessment.passes().is_none() && !wording::is_unmeasured(assessment);
-    let explanation = doubts::explanation(assessment.doubts.first().filter(|_| is_cause)?);
+    let explanation = assessment.doubts.first().filter(|_| is_cause)?.explanation();
     Some(phrase!(
         "The answer is unknown, because {explanation}. The other results rest on the guess.",
         "结论未知：{explanation}。其余结果都基于 hadr 对此的假设。",
@@ -67,11 +66,8 @@ fn doubt(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
 
 /// Leads the headline if only the input's gaps prevent a verdict, so that it does not read as one.
 fn partial_reading(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
-    let unread = wording::unread(assessment, Bearing::Figures)
-        .map(|input| phrase!("hadr did not assess {input}", "hadr 未评估 {input}", input));
-    let difference =
-        assessment.is_contradicted().then(|| Phrase::new("the files differ", "配置文件不一致"));
-    let reason = unread.or(difference)?;
+    let of_input = undecided::of_input(&assessment.inspection.source.coverage());
+    let reason = &of_input.first()?.reason;
     (assessment.passes().is_none() && !wording::is_unmeasured(assessment)).then(|| {
         phrase!("The answer is unknown, because {reason}.", "结论未知：{reason}。", reason)
     })
@@ -118,8 +114,7 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
     let (slowest, down) =
         (&row.now.figures.headline.rto_service, &row.now.observed.down_until_repair);
     let service = down.get(slowest).or(down.first()).unwrap_or(slowest);
-    if row.now.observed.stopped_uses.contains(service) {
-        let service = chinese::name(service);
+    if let Some(service) = row.now.observed.stopped_uses.get(service) {
         return phrase!(
             "{condition}, an operator must act to restore {service}",
             "{condition}，须由运维人员恢复{service}",
@@ -127,7 +122,7 @@ fn worst_failure(assessment: &ClusterAssessment<'_>, rows: &[Row<'_>]) -> Phrase
             service,
         );
     }
-    let system = chinese::name(&assessment.system_of(service));
+    let system = assessment.system_of(service);
     phrase!(
         "{condition}, {system} stays down until an operator acts",
         "{condition}，{system} 将一直中断，直到运维人员介入",
@@ -280,21 +275,14 @@ fn obstacle_after_changes(assessment: &ClusterAssessment<'_>) -> Option<Phrase> 
         return None;
     }
     if let Some(miss) = advice.doubts.iter().find(|it| it.is_certain_miss()) {
-        let reason = names::reason(miss.reason);
+        let reason = miss.reason;
         return Some(phrase!(
             "Even with the changes, the targets are missed, because {reason}.",
             "即使完成修改也不达标：{reason}。",
             reason,
         ));
     }
-    let reasons = [
-        advice.doubts.first().map(doubts::explanation),
-        assessment.is_contradicted().then(|| Phrase::new("the files differ", "配置文件不一致")),
-        assessment
-            .is_partly_tested()
-            .then(|| Phrase::new("not everything was tested", "有些部分未经测试")),
-    ];
-    let reason = reasons.into_iter().flatten().next()?;
+    let reason = assessment.undecided(&advice.doubts).into_iter().next()?.reason;
     assessment.passes_after_changes().is_none().then(|| {
         phrase!(
             "With the changes, the answer is unknown, because {reason}.",
@@ -333,7 +321,7 @@ fn findings(assessment: &ClusterAssessment<'_>) -> Phrase {
     if !points.is_empty() {
         let mut seen = BTreeSet::new();
         let services = points.iter().flat_map(|point| &point.services);
-        let services = some_named(services.filter(|it| seen.insert(*it)), 3);
+        let services = some(services.filter(|service| seen.insert(*service)).cloned(), 3);
         return phrase!(
             "{with_points}, which can stop {services}.",
             "{with_points}，单点故障可中断：{services}。",
@@ -362,7 +350,7 @@ fn findings(assessment: &ClusterAssessment<'_>) -> Phrase {
 /// What keeps the result from being a pass, besides a risk or a miss.
 fn gaps(assessment: &ClusterAssessment<'_>) -> impl Iterator<Item = Phrase> {
     let broken = wording::systems(assessment, &assessment.broken_services);
-    let untested = untested(assessment);
+    let untested = Phrase::list(assessment.untested.iter().cloned());
     let clauses = [
         (!broken.english.is_empty()).then(|| {
             phrase!(
@@ -378,12 +366,4 @@ fn gaps(assessment: &ClusterAssessment<'_>) -> impl Iterator<Item = Phrase> {
             .then(|| Phrase::new("the files contradict each other", "配置文件相互矛盾")),
     ];
     clauses.into_iter().flatten().map(sentence)
-}
-
-fn untested(assessment: &ClusterAssessment<'_>) -> Phrase {
-    let coverage = assessment.inspection.source.coverage();
-    Phrase::list(assessment.untested.iter().map(|name| {
-        let input = coverage.unassessed.iter().find(|input| input.name == *name);
-        input.map_or_else(|| chinese::name(name), wording::input_name)
-    }))
 }

@@ -3,7 +3,7 @@
 use hadr_assess::ClusterAssessment;
 use hadr_assess::changes::urgency;
 use hadr_check::{Finding, Procedure};
-use hadr_integrations::chinese;
+use hadr_integrations::failures::HANG;
 use hadr_text::{Phrase, phrase};
 use serde::Serialize;
 
@@ -53,12 +53,13 @@ pub(super) fn manual_fixes<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Man
 /// Says so if only more servers help.
 pub(super) fn missing_spare(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     let spare = assessment.advice.missing_spare.as_ref()?;
-    let roles = spare.roles.iter().map(|role| chinese::name(role));
+    let roles = spare.roles.iter().copied().map(Phrase::from);
     let (host, roles) = (&spare.host, Phrase::join(roles, " and the only ", "、"));
     Some(phrase!(
         "No setting helps if {host} is lost, because it runs the only {roles}. Add more such \
          servers on other hosts.",
-        "{host} 失效时任何配置都无济于事，因为以下角色只有它在运行：{roles}。请在其他主机上增加这类服务器。",
+        "{host} 失效时任何配置都无济于事，因为以下角色只有它在运行：{roles}。\
+         请在其他主机上增加这类服务器。",
         roles,
     ))
 }
@@ -70,18 +71,23 @@ pub(super) fn hung_daemons(assessment: &ClusterAssessment<'_>) -> Vec<Phrase> {
     let results = || failures.iter().zip(outcomes);
     let slow = results().filter(|(_, outcome)| outcome.only_slow().is_some());
     let fixes = slow.filter_map(|(failure, _)| {
-        let daemon = failure.name.strip_suffix(" hang")?;
-        let hang = chinese::name(&failure.name).chinese;
+        let declared = failure.declared.filter(|declared| declared.action == HANG)?;
+        let (daemon, hang) =
+            (declared.name.english.trim_end_matches(" hang"), declared.name.chinese);
         let advice = phrase!(
             "Have a health check kill a hung {daemon}, because new clients wait for it even after \
              the failover. The check must outlast your GC pauses.",
-            "{hang}时，即使已经切换，新客户端仍会等待它。请用健康检查终止挂起的进程，其超时须长于垃圾回收停顿。",
+            "{hang}时，即使已经切换，新客户端仍会等待它。请用健康检查终止挂起的进程，\
+             其超时须长于垃圾回收停顿。",
         );
         // A killed daemon refuses connections, so the crash shows what that gains.
-        let crash = format!("{daemon} crash");
-        let recovers = results().find(|(it, result)| it.name == crash && !result.needs_operator());
-        let gain = recovers.and_then(|(_, result)| known_rto(result)).map(duration).map(|rto| {
-            let condition = after(&crash);
+        let mut unaided = results().filter(|(_, result)| !result.needs_operator());
+        let crash =
+            unaided.find(|(other, _)| other.declared.is_some_and(|own| own.is_crash_of(declared)));
+        let recovery =
+            crash.and_then(|(crash, result)| Some((after(&crash.name), known_rto(result)?)));
+        let gain = recovery.map(|(condition, rto)| {
+            let rto = duration(rto);
             sentence(phrase!(
                 "{condition}, recovery takes {rto}",
                 "{condition}的恢复用时 {rto}",

@@ -1,10 +1,11 @@
 //! What the report calls failures, systems, figures and reasons, in both languages.
 
+use hadr_assess::ClusterAssessment;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
-use hadr_integrations::chinese;
+use hadr_integrations::service_label;
 use hadr_recovery::{FailureClass, Figure, FigureKind, LabelledPhase, Seconds};
-use hadr_text::{Language, Phrase, phrase};
+use hadr_text::{Language, Phrase, StaticPhrase, phrase};
 
 use crate::compare::figures;
 use crate::format::labels::display_label;
@@ -13,12 +14,6 @@ use crate::frame::texts;
 /// The Chinese entry of the pages' shared catalogue, or else `english`.
 fn from_catalogue(key: &str, english: &str) -> Phrase {
     Phrase::new(english, texts::find(key, Language::Chinese).unwrap_or(english))
-}
-
-/// Why hadr assumed, skipped or could not decide something. The importers and the engine compose
-/// some reasons in English only, and the Chinese page then says where to find them.
-pub(crate) fn reason(english: &str) -> Phrase {
-    chinese::constant(english).unwrap_or_else(|| Phrase::new(english, "详细原因见 assessment.json"))
 }
 
 /// The first `limit` items, and the number of the others.
@@ -36,25 +31,17 @@ pub(super) fn some_own(names: impl IntoIterator<Item = impl AsRef<str>>, limit: 
     some(names.into_iter().map(|name| Phrase::verbatim(name.as_ref())), limit)
 }
 
-/// Like [`some`], for hadr's names of failures, systems and roles.
-pub(crate) fn some_named(names: impl IntoIterator<Item = impl AsRef<str>>, limit: usize) -> Phrase {
-    some(names.into_iter().map(|name| chinese::name(name.as_ref())), limit)
-}
-
 /// A role's label, with the one abbreviation among them spelled out.
-pub(super) fn role(label: &str) -> Phrase {
-    match label {
+pub(super) fn role(label: StaticPhrase) -> Phrase {
+    match label.english {
         "ZKFC" => Phrase::new("failover controller (ZKFC)", "故障切换控制器（ZKFC）"),
-        _ => chinese::name(label),
+        _ => label.into(),
     }
 }
 
 /// A probe, such as `hdfs-write`, or a use that a setting stops, such as `new Kafka producers`.
-pub(super) fn service(name: &str) -> Phrase {
-    match name.contains(' ') {
-        true => chinese::name(name),
-        false => hadr_integrations::service_label(name),
-    }
+pub(super) fn service(assessment: &ClusterAssessment<'_>, name: &str) -> Phrase {
+    assessment.stopped_use(name).cloned().unwrap_or_else(|| service_label(name))
 }
 
 pub(super) fn class(class: FailureClass) -> Phrase {

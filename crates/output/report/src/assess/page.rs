@@ -67,10 +67,8 @@ pub fn page(assessment: &ClusterAssessment<'_>, title: &Phrase, language: Langua
 /// The shared catalogue has no labels for the standard failures.
 fn notes(assessment: &ClusterAssessment<'_>, language: Language) -> Value {
     let mut notes = crate::notes::for_page(&assessment.notes);
-    for note in notes.as_array_mut().into_iter().flatten() {
-        if let Some(failure) = note["disaster"].as_str().map(chinese::name) {
-            note["disaster"] = failure.in_language(language).into();
-        }
+    for (entry, note) in notes.as_array_mut().into_iter().flatten().zip(assessment.notes.iter()) {
+        entry["disaster"] = json!(note.disaster.as_ref().map(|name| name.in_language(language)));
     }
     notes
 }
@@ -81,7 +79,7 @@ fn advice(assessment: &ClusterAssessment<'_>) -> Value {
         json!({ "file": fragment.file, "path": fragment.path, "text": both(&fragment.text) })
     });
     let limits = advice.rollout.limits.iter().map(|limit| {
-        let (file, text) = (limit.file.name, chinese::name(limit.text));
+        let (file, text) = (limit.file.name, limit.text);
         both(&phrase!("{file}: {text}.", "{file}：{text}。", text))
     });
     let withheld = leftovers::withheld(assessment);
@@ -146,7 +144,7 @@ fn steps(procedures: &[&Procedure]) -> Value {
 
 fn change(change: &Change) -> Value {
     let effect = &change.effect;
-    let caution = change.caution.map(chinese::name);
+    let caution = change.caution;
     json!({
         "edits": change.edits,
         "effect": both(&phrase!("Effect: {effect}.", "效果：{effect}。", effect)),

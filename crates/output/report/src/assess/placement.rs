@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_assess::ClusterAssessment;
 use hadr_integrations::graph::{Kind, role_label};
+use hadr_text::StaticPhrase;
 
 pub(super) struct RackView<'a> {
     pub(super) site: &'a str,
@@ -15,7 +16,7 @@ pub(super) struct RackView<'a> {
 /// Interchangeable hosts.
 pub(super) struct HostGroup<'a> {
     pub(super) hosts: Vec<&'a str>,
-    pub(super) roles: Vec<&'static str>,
+    pub(super) roles: Vec<StaticPhrase>,
     pub(super) is_single_point: bool,
 }
 

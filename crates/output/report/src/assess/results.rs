@@ -3,7 +3,6 @@
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
 use hadr_campaign::Grade;
-use hadr_integrations::chinese;
 use hadr_recovery::FigureKind;
 use hadr_text::{Phrase, phrase};
 use serde_json::{Value, json};
@@ -21,7 +20,7 @@ pub(super) fn results(assessment: &ClusterAssessment<'_>) -> Value {
     let rows = failures.iter().enumerate().map(|(at, failure)| {
         let own = outcomes.get(at).into_iter().chain(advice.after.get(at));
         json!({
-            "name": both(&chinese::name(&failure.name)),
+            "name": both(&failure.name),
             "fault": failure.fault.to_string(),
             "cells": Value::from_iter(own.map(|outcome| cell(assessment, outcome, scale))),
         })
@@ -49,6 +48,7 @@ fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Va
     let targets = &assessment.targets;
     let verdict = wording::target_verdict(outcome, targets);
     let is_dual_active = outcome.figures.split_brain == Grade::DualActive;
+    let degradation = outcome.observed.degradation.as_ref().map(wording::degraded);
     json!({
         "figures": wording::figures(outcome).each_ref().map(both),
         "affected": both(&wording::affected(assessment, outcome)),
@@ -62,9 +62,9 @@ fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Va
         "provisional": outcome.verdict(targets).is_provisional(),
         "typical": typical(outcome).as_ref().map(both),
         "partial": outcome.observed.partial_outage,
-        "details": Value::from_iter(details(outcome).map(|line| both(&line))),
+        "details": Value::from_iter(details(assessment, outcome).map(|line| both(&line))),
         "reads_unmeasured": is_dual_active && !outcome.observed.stale_reads_measured,
-        "degraded": outcome.observed.degradation.as_ref().map(|it| both(&sentence(wording::degraded(it)))),
+        "degraded": degradation.map(|text| both(&sentence(text))),
         "slow": wording::slow(outcome).map(|text| both(&sentence(text))),
         "waiting_for": waits::waiting_for(&outcome.observed.waiting_for).as_ref().map(both),
         "violated": both(&some_own(&outcome.observed.violated, 10)),
@@ -73,12 +73,12 @@ fn cell(assessment: &ClusterAssessment<'_>, outcome: &Outcome, scale: u64) -> Va
 }
 
 /// Where the time goes, and how each service fares.
-fn details(outcome: &Outcome) -> impl Iterator<Item = Phrase> {
+fn details(assessment: &ClusterAssessment<'_>, outcome: &Outcome) -> impl Iterator<Item = Phrase> {
     let headline = &outcome.figures.headline;
     let (slowest, phases) =
-        (names::service(&headline.rto_service), names::phases(&headline.rto_phases));
+        (names::service(assessment, &headline.rto_service), names::phases(&headline.rto_phases));
     let services = Phrase::list(headline.rto_by_service.iter().map(|(name, rto)| {
-        let (service, rto) = (names::service(name), figure(*rto));
+        let (service, rto) = (names::service(assessment, name), figure(*rto));
         phrase!("{service} {rto}", "{service} {rto}", service, rto)
     }));
     let (count, full) = (outcome.observed.interruptions, figure(outcome.figures.full_recovery.rto));

@@ -5,21 +5,20 @@ use std::collections::BTreeSet;
 
 use hadr_assess::ClusterAssessment;
 use hadr_assess::outcome::Outcome;
-use hadr_integrations::chinese;
 use hadr_integrations::graph::{Kind, role_label};
 use hadr_recovery::{Figure, FigureKind};
-use hadr_text::{Phrase, phrase};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 
 use super::names::{figure, time};
 use crate::check::coverage;
 
 /// One failure, or the worst of those in which the same host loses power.
 pub(super) struct Row<'a> {
-    pub(super) name: &'a str,
+    pub(super) name: &'a Phrase,
     /// For example `m1 (NameNode)`, if every run loses the same host of the user's.
     pub(super) host: Option<Phrase>,
     /// The role that causes the outage, if the failure was aimed at another on the same host.
-    cause: Option<String>,
+    cause: Option<StaticPhrase>,
     pub(super) is_assumed: bool,
     pub(super) now: &'a Outcome,
     pub(super) after: Option<&'a Outcome>,
@@ -41,17 +40,17 @@ pub(super) fn duration(rto: Figure) -> Phrase {
 }
 
 /// The label of the daemon on `host` whose loss stops the most, unless that of `role` stops any.
-fn other_cause(assessment: &ClusterAssessment<'_>, host: &str, role: &str) -> Option<String> {
+fn other_cause(assessment: &ClusterAssessment<'_>, host: &str, role: &str) -> Option<StaticPhrase> {
     let impacts = || assessment.impacts.iter();
     let daemons = &impacts().find(|it| it.kind == Kind::Host && it.name == host)?.daemons;
-    let own = impacts().filter(|it| it.kind == Kind::Daemon && daemons.contains(&it.name));
+    let own = impacts().filter(|it| it.kind == Kind::Daemon && daemons.contains(&it.label));
     let roles = own.filter(|it| !it.services.is_empty()).flat_map(|it| it.roles.iter().copied());
     let roles = Vec::from_iter(roles);
     let cause = *roles.first().filter(|_| roles.iter().all(|it| *it != role))?;
     // A stand-in is named after the user's product, such as Patroni's etcd.
     let servers = assessment.inspection.source.coverage().inventory.servers;
     let server = servers.iter().find(|it| it.role == cause && it.host == host);
-    Some(coverage::role_label(cause, server.and_then(|it| it.stand_in)).to_string())
+    Some(coverage::role_label(cause, server.and_then(|it| it.stand_in)))
 }
 
 /// The rows, worst first.
@@ -63,14 +62,13 @@ pub(super) fn rows<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Row<'a>> {
         let host = host.filter(|host| !invented.contains(host) && !host.starts_with("unknown-"));
         let cause = host.zip(failure.role).filter(|_| now.needs_operator());
         let cause = cause.and_then(|(host, role)| other_cause(assessment, host, role));
-        let host = host.map(|host| match cause.as_deref().or(failure.role.and_then(role_label)) {
+        let host = host.map(|host| match cause.or(failure.role.and_then(role_label)) {
             Some(role) => {
-                let role = chinese::name(role);
                 phrase!("{host} ({role})", "{host}（{role}）", role)
             }
             None => phrase!("{host}", "主机 {host} "),
         });
-        let (name, is_assumed) = (failure.name.as_str(), failure.is_assumed);
+        let (name, is_assumed) = (&failure.name, failure.is_assumed);
         Row { name, host, cause, is_assumed, now, after: advice.after.get(at) }
     });
     let mut rows = Vec::from_iter(rows);
@@ -97,19 +95,19 @@ pub(super) fn rows<'a>(assessment: &'a ClusterAssessment<'_>) -> Vec<Row<'a>> {
 
 impl Row<'_> {
     pub(super) fn label(&self) -> Phrase {
-        let name = chinese::name(self.name);
+        let name = self.name;
         match &self.host {
             Some(host) => phrase!("{host} loses power", "{host}断电", host),
             None if self.is_assumed => phrase!("{name} (assumed)", "{name}（假设的服务器）", name),
-            None => name,
+            None => name.clone(),
         }
     }
 
     /// The label without the host's name.
     pub(super) fn short_label(&self) -> Phrase {
-        match self.cause.as_deref().map(chinese::name) {
+        match self.cause {
             Some(role) => phrase!("{role} host loss", "{role} 主机断电", role),
-            None => chinese::name(self.name),
+            None => self.name.clone(),
         }
     }
 
@@ -123,9 +121,9 @@ impl Row<'_> {
 }
 
 /// A clause such as `after a rack loss`.
-pub(super) fn after(failure: &str) -> Phrase {
-    let starts_with_vowel = failure.starts_with(['a', 'e', 'i', 'o', 'u', 'A', 'E', 'I'])
-        || ["HBase", "NFS", "LVS"].iter().any(|word| failure.starts_with(word));
-    let (article, failure) = (if starts_with_vowel { "an" } else { "a" }, chinese::name(failure));
+pub(super) fn after(failure: &Phrase) -> Phrase {
+    let starts_with_vowel = failure.english.starts_with(['a', 'e', 'i', 'o', 'u', 'A', 'E', 'I'])
+        || ["HBase", "NFS", "LVS"].iter().any(|word| failure.english.starts_with(word));
+    let article = if starts_with_vowel { "an" } else { "a" };
     phrase!("after {article} {failure}", "{failure}后", failure)
 }

@@ -10,7 +10,7 @@ use hadr_check::{Procedure, Severity, mistakes};
 use hadr_import::{Coverage, StandIn};
 use hadr_integrations::graph::role_label;
 use hadr_recovery::Figure;
-use hadr_text::{Phrase, WIDTH, clipped, paragraph, plural, wrap};
+use hadr_text::{Phrase, StaticPhrase, WIDTH, clipped, paragraph, plural, wrap};
 
 use super::rows::{Row, after, duration, known_rto, rows};
 use super::wording::{self, capitalised};
@@ -121,7 +121,8 @@ fn stated_servers(limits: &Coverage) -> Option<String> {
     let servers = limits.inventory.servers.iter().filter(|server| {
         let has_label = role_label(server.role).is_some();
         // Patroni's etcd may also be simulated from its own files.
-        let is_repeated = coverage::role_label(server.role, server.stand_in) == "etcd"
+        let is_repeated = coverage::role_label(server.role, server.stand_in)
+            == StaticPhrase::verbatim("etcd")
             && limits
                 .inventory
                 .servers
@@ -134,7 +135,7 @@ fn stated_servers(limits: &Coverage) -> Option<String> {
     let hosts = BTreeSet::from_iter(servers.clone().map(|server| &server.host)).len();
     let labels = group_by(servers, |it| coverage::role_label(it.role, it.stand_in));
     let counts = Vec::from_iter(labels.iter().map(|group| {
-        match coverage::role_label(group[0].role, group[0].stand_in) {
+        match coverage::role_label(group[0].role, group[0].stand_in).english {
             product @ ("ZooKeeper" | "etcd" | "HiveServer2") => {
                 plural(group.len(), &format!("{product} server"))
             }
@@ -286,10 +287,17 @@ impl Screen<'_> {
                 "Make the fixes by hand first. The figures after the changes leave them out.";
             remarks.push(order.to_string());
         }
-        remarks.extend(advice.rollout.limits.iter().map(|it| format!("{}.", capitalised(it.text))));
+        remarks.extend(
+            advice
+                .rollout
+                .limits
+                .iter()
+                .map(|limit| format!("{}.", capitalised(limit.text.english))),
+        );
         let pointer = "The report states the drawbacks of these changes.";
         remarks.extend(advice.changes.iter().any(has_more).then(|| pointer.to_string()));
-        let daemons = Vec::from_iter(advice.rollout.restarts.iter().map(|step| step.daemons));
+        let daemons =
+            Vec::from_iter(advice.rollout.restarts.iter().map(|step| step.daemons.english));
         let order = if advice.rollout.restarts_servers() { ", one server at a time" } else { "" };
         let restarts = format!("Restart the {}{order}.", daemons.join(", then the "));
         remarks.extend((!daemons.is_empty()).then_some(restarts));
@@ -463,13 +471,15 @@ impl Screen<'_> {
         let assumed = coverage::assumed(&limits).into_iter();
         let assumed =
             assumed.chain(wording::assumed_redundancy(self.assessment)).map(|it| it.english);
-        let assumed = Vec::from_iter(assumed.chain(limits.assumed_placement.map(String::from)));
+        let assumed = Vec::from_iter(
+            assumed.chain(limits.assumed_placement.map(|placement| placement.to_string())),
+        );
         if !assumed.is_empty() {
             self.wrap(Some(Ink::Doubt), "", &format!("Assumed: {}.", assumed.join("; ")));
         }
         for doubt in &self.assessment.doubts {
             let label = if doubt.is_certain_miss() { "Missed" } else { "Unknown" };
-            self.wrap(Some(Ink::Doubt), "", &format!("{label}: {}.", doubts::explanation(doubt)));
+            self.wrap(Some(Ink::Doubt), "", &format!("{label}: {}.", doubt.explanation()));
             self.line(None, &format!("  {}", doubts::remedy(doubt)));
         }
         // The lines that decide the answer must not be lost among the others.

@@ -4,11 +4,11 @@ use hadr_assess::ClusterAssessment;
 use hadr_import::{
     Basis, Bearing, Contradiction, Fate, Location, SimulatedServer, StandIn, UnassessedService,
 };
-use hadr_text::{Phrase, phrase};
+use hadr_text::{Phrase, StaticPhrase, phrase};
 use serde_json::{Value, json};
 
-use super::names::{self, reason, some_own};
-use super::wording::{assumed_redundancy, input_name, sentence};
+use super::names::{self, some_own};
+use super::wording::{assumed_redundancy, sentence};
 use crate::check::{coverage, doubts};
 use crate::frame::texts::both;
 
@@ -20,9 +20,10 @@ const UNKNOWNS_MAX: usize = 20;
 pub(super) fn open_questions(assessment: &ClusterAssessment<'_>) -> Value {
     let coverage = assessment.inspection.source.coverage();
     // The headline states a certain miss, which is no open question.
-    let guesses = assessment.doubts.iter().filter(|it| !it.is_certain_miss()).map(|doubt| {
-        Phrase::join([sentence(doubts::explanation(doubt)), doubts::remedy(doubt)], " ", "")
-    });
+    let guesses =
+        assessment.doubts.iter().filter(|it| !it.is_certain_miss()).map(|doubt| {
+            Phrase::join([sentence(doubt.explanation()), doubts::remedy(doubt)], " ", "")
+        });
     let inputs = coverage.undecided(Bearing::Figures).take(UNKNOWNS_MAX).map(|input| {
         let input = unassessed(input);
         phrase!("Not assessed: {input}", "未评估：{input}", input)
@@ -32,7 +33,7 @@ pub(super) fn open_questions(assessment: &ClusterAssessment<'_>) -> Value {
 }
 
 fn unassessed(input: &UnassessedService) -> Phrase {
-    let (name, reason) = (input_name(input), reason(&input.reason));
+    let (name, reason) = (&input.name, &input.reason);
     let line = input.line.map(|line| format!("{}:{line}", input.file));
     // A name that only cites the line needs it only once.
     let place = |name: &str, [open, close]: [&str; 2]| match &line {
@@ -51,7 +52,7 @@ fn contradiction(contradiction: &Contradiction) -> Phrase {
 /// Each server, the line that shows it, and the lines that would replace the guesses.
 pub(super) fn inventory(assessment: &ClusterAssessment<'_>) -> Value {
     let coverage = assessment.inspection.source.coverage();
-    let placement = coverage.assumed_placement.map(reason);
+    let placement = coverage.assumed_placement.map(Phrase::from);
     let assumed = [coverage::assumed(&coverage), assumed_redundancy(assessment), placement];
     let assumed = Phrase::join(assumed.into_iter().flatten(), "; ", "；");
     let mut inventory = coverage.inventory;
@@ -68,14 +69,15 @@ pub(super) fn inventory(assessment: &ClusterAssessment<'_>) -> Value {
     // A second mention of a server says nothing new.
     let left_out = inventory.other_facts.iter().filter_map(|fact| {
         let Fate::Excluded(why) = fact.fate else { return None };
-        let why = reason(why);
+
         let treatment = phrase!("no: {why}", "否：{why}", why);
         Some(row(coverage::role_label(fact.role, None), &fact.host, &fact.at, &treatment))
     });
     let mut rows = left_out.chain(servers);
     let shown = Value::from_iter(rows.by_ref().take(ROWS_MAX));
     let guesses = inventory.guesses.iter();
-    let guesses = guesses.map(|it| json!({ "line": it.line, "reason": both(&reason(it.reason)) }));
+    let guesses =
+        guesses.map(|guess| json!({ "line": guess.line, "reason": both(&guess.reason.into()) }));
     json!({
         "assumed": both(&assumed),
         "guesses": Value::from_iter(guesses),
@@ -84,7 +86,7 @@ pub(super) fn inventory(assessment: &ClusterAssessment<'_>) -> Value {
     })
 }
 
-fn row(role: &str, host: &str, at: &Location, treatment: &Phrase) -> Value {
+fn row(role: StaticPhrase, host: &str, at: &Location, treatment: &Phrase) -> Value {
     json!([both(&names::role(role)), host, at.to_string(), both(treatment)])
 }
 
@@ -100,7 +102,6 @@ fn use_of(server: &SimulatedServer) -> Phrase {
             Phrase::new("yes, but no file names its host", "是，但文件未指明其主机")
         }
         (Basis::Assumed(why), _) => {
-            let why = reason(why);
             phrase!("yes, but it is assumed: {why}", "是，但它是假设的：{why}", why)
         }
     }
@@ -110,7 +111,7 @@ fn use_of(server: &SimulatedServer) -> Phrase {
 pub(super) fn files(assessment: &ClusterAssessment<'_>) -> Value {
     let import = assessment.inspection.source.import.iter();
     let skipped = import.clone().flat_map(|import| &import.skipped).map(|file| {
-        let (path, why) = (&file.path, reason(&file.reason));
+        let (path, why) = (&file.path, &file.reason);
         both(&phrase!("{path}: {why}", "{path}：{why}", why))
     });
     let coverage = assessment.inspection.source.coverage();

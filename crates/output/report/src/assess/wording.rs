@@ -11,13 +11,13 @@ use hadr_assess::outcome::Outcome;
 use hadr_campaign::Grade;
 use hadr_campaign::assessment::Targets;
 use hadr_check::{Finding, Mistake};
-use hadr_import::{Bearing, UnassessedService};
-use hadr_integrations::chinese;
-use hadr_integrations::graph::{Impact, Kind};
+use hadr_import::Bearing;
+use hadr_integrations::graph::{Impact, Kind, NODE};
+use hadr_integrations::service_label;
 use hadr_recovery::{Figure, FigureKind, Seconds};
 use hadr_text::{Phrase, phrase};
 
-use super::names::{self, some, some_named};
+use super::names::{self, some};
 use super::rows::{Row, rows};
 use crate::check::coverage;
 use crate::evidence::Evidence;
@@ -75,7 +75,7 @@ pub(super) fn unknown_because(
 }
 
 pub(super) fn degraded(found: &Degraded) -> Phrase {
-    let (service, delay) = (names::service(&found.service), names::time(found.added_delay_s));
+    let (service, delay) = (service_label(&found.service), names::time(found.added_delay_s));
     let (share, duration) = (share_text(found.share_ppm), names::time(found.duration_s));
     match found.censored {
         true => phrase!(
@@ -99,7 +99,7 @@ pub(super) fn degraded(found: &Degraded) -> Phrase {
 pub(super) fn slow(outcome: &Outcome) -> Option<Phrase> {
     let wait = names::time(*outcome.observed.slow_until_repair.values().max()?);
     let services =
-        some(outcome.observed.slow_until_repair.keys().map(|name| names::service(name)), 3);
+        some(outcome.observed.slow_until_repair.keys().map(|name| service_label(name)), 3);
     Some(phrase!(
         "{services} take up to {wait}, until the repair",
         "修复之前，请求（{services}）最长要 {wait}",
@@ -114,28 +114,22 @@ pub(super) fn is_unmeasured(assessment: &ClusterAssessment<'_>) -> bool {
     lacks_figures || !assessment.broken_services.is_empty()
 }
 
-/// The name of an input that was not assessed. One that is described in English is cited instead.
-pub(super) fn input_name(input: &UnassessedService) -> Phrase {
-    let UnassessedService { name, file, line, is_container, .. } = input;
-    let is_product = name.split(' ').all(|word| word.starts_with(char::is_uppercase));
-    chinese::constant(name).unwrap_or_else(|| match line {
-        _ if *is_container => Phrase::new(name, format!("`{name}`")),
-        _ if is_product || !name.contains(' ') => Phrase::verbatim(name),
-        Some(line) => Phrase::new(name, format!("{file}:{line} 处的内容")),
-        None => Phrase::new(name, format!("文件 {file}")),
-    })
-}
-
 /// The name of the first unread input that could change at least this much.
 pub(super) fn unread(assessment: &ClusterAssessment<'_>, bearing: Bearing) -> Option<Phrase> {
-    assessment.inspection.source.coverage().undecided(bearing).next().map(input_name)
+    assessment
+        .inspection
+        .source
+        .coverage()
+        .undecided(bearing)
+        .next()
+        .map(|input| input.name.clone())
 }
 
 /// What holds for a graph without a single point of failure, if the placement is a guess.
 pub(super) fn claim_without_placement(assessment: &ClusterAssessment<'_>) -> Option<Phrase> {
     let coverage = assessment.inspection.source.coverage();
     let mut guesses = coverage.inventory.guesses.iter();
-    let reason = names::reason(guesses.find(|guess| guess.may_hide_shared_failure())?.reason);
+    let reason = guesses.find(|guess| guess.may_hide_shared_failure())?.reason;
     let (unit, place) = match coverage.assumed_placement {
         Some(_) => (Phrase::new("container", "一个容器"), Phrase::new("machine", "一台机器")),
         None => (Phrase::new("host", "一台主机"), Phrase::new("rack", "一个机架")),
@@ -157,7 +151,8 @@ pub(super) fn unlisted_single_points(assessment: &ClusterAssessment<'_>) -> Opti
         Unlisted::DataNodes => Phrase::new(
             "No file lists the DataNodes, but each is a single point of failure for HDFS, because \
              dfs.replication is 1",
-            "没有文件列出 DataNode，但 dfs.replication 为 1，因此每个 DataNode 都是 HDFS 的单点故障",
+            "没有文件列出 DataNode，但 dfs.replication 为 1，因此每个 DataNode 都是 HDFS \
+             的单点故障",
         ),
         Unlisted::TabletServers => Phrase::new(
             "No file lists all tablet servers, but each is a single point of failure for Kudu, \
@@ -204,7 +199,7 @@ pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> Phrase {
     let unmeasured = is_unmeasured(assessment)
         .then(|| Phrase::new("a service was not measured", "有服务未能测量"));
     let guess = assessment.doubts.iter().find(|doubt| !doubt.is_certain_miss());
-    let guess = guess.map(|doubt| names::reason(doubt.reason));
+    let guess = guess.map(|doubt| Phrase::from(doubt.reason));
     let input = unread(assessment, Bearing::Findings)
         .map(|input| phrase!("hadr did not assess {input}", "hadr 未评估 {input}", input));
     if let Some(reason) = unmeasured.or(guess).or(input) {
@@ -237,9 +232,7 @@ pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> Phrase {
 pub(super) fn single_points(assessment: &ClusterAssessment<'_>, names_max: usize) -> Vec<Phrase> {
     // An import has a failure domain only for a node that runs containers.
     let is_imported = assessment.inspection.source.import.is_some();
-    let noun = |kind: Kind| {
-        chinese::name(if kind == Kind::Domain && is_imported { "node" } else { kind.name() })
-    };
+    let noun = |kind: Kind| if kind == Kind::Domain && is_imported { NODE } else { kind.noun() };
     let points = assessment.impacts.iter().filter(|impact| impact.is_single_point());
     let sentences = group_by(points, |impact| &impact.services).into_iter().map(|group| {
         let is_one_kind = 2 < group.len() && group.iter().all(|it| it.kind == group[0].kind);
@@ -259,7 +252,7 @@ pub(super) fn single_points(assessment: &ClusterAssessment<'_>, names_max: usize
             1 => Phrase::new("can stop", "失效即可中断"),
             _ => Phrase::new("can each stop", "中任何一个失效即可中断"),
         };
-        let services = some_named(&group[0].services, usize::MAX);
+        let services = Phrase::list(group[0].services.iter().cloned());
         phrase!(
             "{subject} {verb} {services}",
             "{subject} {verb}：{services}",
@@ -299,7 +292,7 @@ pub(super) fn short_location(mistake: &Mistake<'_>) -> String {
 pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> Phrase {
     let ClusterAssessment { outcomes, targets, advice, .. } = assessment;
     let is_met = targets.are_set() && outcomes.iter().all(|one| one.meets(targets) == Some(true));
-    match advice.rejected.map(names::reason) {
+    match advice.rejected {
         _ if assessment.is_interim => {
             Phrase::new("The search for changes was interrupted.", "查找改进措施的过程被中断。")
         }
@@ -349,7 +342,7 @@ pub(super) fn remaining(
     let has_open_failure = |row: &&Row<'_>| {
         failures.iter().zip(outcomes).enumerate().any(|(at, (failure, now))| {
             let is_same_host = !now.lost_hosts.is_empty() && now.lost_hosts == row.now.lost_hosts;
-            (failure.name == row.name || is_same_host)
+            (failure.name == *row.name || is_same_host)
                 && is_open(advice.after.get(at).unwrap_or(now))
         })
     };
@@ -403,7 +396,7 @@ pub(super) fn systems<'a>(
     assessment: &ClusterAssessment<'_>,
     services: impl IntoIterator<Item = &'a String>,
 ) -> Phrase {
-    some_named(BTreeSet::from_iter(services.into_iter().map(|it| assessment.system_of(it))), 3)
+    some(BTreeSet::from_iter(services.into_iter().map(|name| assessment.system_of(name))), 3)
 }
 
 /// The systems that are out for at least half of a failure's recovery time.

@@ -3,8 +3,7 @@
 use hadr_import::{
     AssumedServers, Basis, Bearing, Coverage, Fate, Guess, Inventory, Location, StandIn,
 };
-use hadr_integrations::chinese;
-use hadr_text::{Phrase, WIDTH, phrase, wrap};
+use hadr_text::{Phrase, StaticPhrase, WIDTH, phrase, wrap};
 use serde_json::{Value, json};
 
 /// The report and the JSON have the others.
@@ -16,9 +15,9 @@ const CONTAINERS_MAX: usize = 2;
 pub(crate) fn unassessed(coverage: &Coverage) -> Option<String> {
     let (containers, services): (Vec<_>, Vec<_>) =
         coverage.unassessed.iter().partition(|service| service.is_container);
-    let mut names = Vec::from_iter(services.iter().map(|service| service.name.clone()));
+    let mut names = Vec::from_iter(services.iter().map(|input| input.name.to_string()));
     match containers.len() {
-        0..=CONTAINERS_MAX => names.extend(containers.iter().map(|it| it.name.clone())),
+        0..=CONTAINERS_MAX => names.extend(containers.iter().map(|input| input.name.to_string())),
         count => names.push(format!("{count} other containers and resources")),
     }
     (!names.is_empty()).then(|| names.join(", "))
@@ -33,11 +32,11 @@ pub(crate) fn undecided(coverage: &Coverage) -> impl Iterator<Item = String> {
 }
 
 /// The name of a role in reports, or of the product that it stands for.
-pub(crate) fn role_label(role: &'static str, stand_in: Option<StandIn>) -> &'static str {
+pub(crate) fn role_label(role: &'static str, stand_in: Option<StandIn>) -> StaticPhrase {
     match stand_in {
-        Some(StandIn::For(product)) => product,
+        Some(StandIn::For(product)) => StaticPhrase::verbatim(product),
         Some(StandIn::Support) | None => {
-            hadr_integrations::role(role).map_or(role, |role| role.label)
+            hadr_integrations::role(role).map_or(StaticPhrase::verbatim(role), |role| role.label)
         }
     }
 }
@@ -46,7 +45,7 @@ pub(crate) fn role_label(role: &'static str, stand_in: Option<StandIn>) -> &'sta
 pub(crate) fn assumed(coverage: &Coverage) -> Option<Phrase> {
     let describe =
         |AssumedServers { role, hosts, total, is_minimum, stand_in, .. }: &AssumedServers| {
-            let label = chinese::name(role_label(role, *stand_in));
+            let label = role_label(role, *stand_in);
             let number = match hosts.len() {
                 _ if *is_minimum => phrase!("at least {total}", "至少 {total} 个"),
                 count if count == *total => phrase!("{total}", "{total} 个"),
@@ -172,5 +171,5 @@ pub fn write_to(coverage: &Coverage, document: &mut Value) {
     document["not_assessed"] = services.collect();
     document["assumed_servers"] = servers.collect();
     document["inventory"] = inventory(&coverage.inventory);
-    document["assumed_placement"] = coverage.assumed_placement.into();
+    document["assumed_placement"] = json!(coverage.assumed_placement);
 }

@@ -183,6 +183,7 @@ mod tests {
     fn message_includes_reproduction_result() {
         let as_written = Observation { seen: true, what: "not recovered".into() };
         let finding = Finding {
+            chinese_remarks: Vec::new(),
             rule: check_families().next().unwrap().rules[0],
             at: None,
             wrote: None,

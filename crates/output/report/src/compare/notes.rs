@@ -30,7 +30,7 @@ pub fn of_assessment(assessment: &Assessment) -> Vec<Note> {
                 time,
             );
             let note = Note::new(NoteKind::Risk, text);
-            Note { disaster: Some(cell.disaster.clone()), ..note }
+            Note { disaster: Some(Phrase::verbatim(&cell.disaster)), ..note }
         }));
     }
     notes.extend(definitions(assessment).map(|text| Note::new(NoteKind::Definition, text)));

@@ -1,6 +1,5 @@
 //! The sentences about the production cluster that an estate's `config` describes.
 
-use hadr_integrations::chinese;
 use hadr_plan::outcome::Outcome;
 use hadr_plan::production::{Changes, Gap};
 
@@ -28,7 +27,7 @@ impl Wording {
                 let figure = figure.s.map_or_else(bound, |time| self.time(time));
                 let values = [
                     ("names", names),
-                    ("failure", &self.phrase(&chinese::name(failure))),
+                    ("failure", &self.phrase(failure)),
                     ("figure", &figure),
                     ("target", &target),
                 ];
@@ -54,7 +53,7 @@ impl Wording {
     pub(super) fn production_changes(self, changes: &Changes) -> Vec<String> {
         let servers = changes.servers.iter();
         let servers = servers.map(|(role, count)| {
-            format!("{count} × {}", self.phrase(&chinese::name(role_label(role, None))))
+            format!("{count} × {}", self.phrase(&role_label(role, None).into()))
         });
         let servers = self.list(servers, "comma");
         let sentences = [

@@ -7,6 +7,7 @@ use hadr_campaign::sweep::Axis;
 use hadr_core::model::Registry;
 use hadr_notes::Notes;
 use hadr_scenario::Scenario;
+use hadr_text::Phrase;
 
 use super::{downtime, medians};
 use crate::format::paint::Paint;
@@ -53,7 +54,7 @@ impl<'a> SweepResults<'a> {
             labels.clone().zip(scenarios).zip(&comparison.plan.cells).zip(&comparison.records);
         let notes = cells.flat_map(|(((label, scenario), cell), records)| {
             let mut own = Notes::of_scenario(scenario, registry);
-            own.extend(Notes::of_runs(&cell.disaster, records));
+            own.extend(Notes::of_runs(&Phrase::verbatim(&cell.disaster), records));
             own.about(label)
         });
         SweepResults {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use definition::Definition;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::Phrase;
 use interpolation::{Interpolator, Scope, read_env_file};
 
 use super::document::Node;
@@ -160,9 +161,17 @@ fn project_services(
             definitions.entry(name).or_insert(new).layers.extend(layers);
         }
         if let Some(include) = root.get("include") {
-            let note = "included files are not read; pass the output of `docker compose config`";
-            expansion.notes.push(include.place.note(note));
-            expansion.omit(&include.place, "included Compose files", note, Bearing::Findings);
+            let note = Phrase::new(
+                "included files are not read; pass the output of `docker compose config`",
+                "引入的文件不会被读取，请传入 `docker compose config` 的输出",
+            );
+            expansion.notes.push(include.place.note(&note.english));
+            expansion.omit(
+                &include.place,
+                Phrase::new("included Compose files", "被 include 引入的 Compose 文件"),
+                note,
+                Bearing::Findings,
+            );
         }
     }
     let mut definitions = Vec::from_iter(definitions.into_values());

@@ -12,6 +12,7 @@ use hadr_import::containers::spelling::Form;
 use hadr_import::formats::yaml;
 use hadr_import::importer::secrets::is_secret_variable;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::{Phrase, phrase};
 
 use super::file::items;
 use super::{NODE_FILE, ROLES, bitnami};
@@ -185,9 +186,13 @@ fn add(services: &[Service], output: &mut Output<'_>) -> Result<(), Diagnostic> 
         if keeps_state(&shared) {
             output.check_storage("elasticsearch", service, shared.text("path.data"));
         } else if has_unknown_roles(&shared) && service.loses(shared.text("path.data")) {
-            let name = format!("the storage of {}", service.label);
-            let reason = "it has no volume, and its roles are variables; write them in the file";
-            output.expansion.omit(place, &name, reason, Bearing::Findings);
+            let label = &service.label;
+            let name = phrase!("the storage of {label}", "`{label}` 的存储");
+            let reason = Phrase::new(
+                "it has no volume, and its roles are variables; write them in the file",
+                "它没有卷，且其角色是变量，请在文件中写明角色",
+            );
+            output.expansion.omit(place, name, reason, Bearing::Findings);
         }
         if !is_known(service) {
             note_unknown_image(service, output);

@@ -17,6 +17,7 @@ use hadr_import::importer::{FileKind, Load};
 use hadr_import::inventory::Need;
 use hadr_import::{Draft, FileFlag, Importer, Paste, SourceFile};
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError};
+use hadr_text::Phrase;
 use topology::{HOST_KEYS, IDENTITY_KEYS, Node, Topology};
 
 const NODE_FILE: FileFlag =
@@ -127,7 +128,10 @@ fn add_cluster(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), Spanne
         let note = "the results assume version 8; version 6 can elect two masters unless \
                     discovery.zen.minimum_master_nodes is a majority";
         draft.note(line.place, note);
-        draft.cluster.unassessed.push((line.place, "Elasticsearch 6's elections".to_string()));
+        draft.cluster.unassessed.push((
+            line.place,
+            Phrase::new("Elasticsearch 6's elections", "Elasticsearch 6 的选举"),
+        ));
     }
     let attribute = zone_attribute(draft, &files, nodes)?;
     add_settings(draft, &topology, attribute);

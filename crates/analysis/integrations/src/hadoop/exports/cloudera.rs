@@ -13,6 +13,7 @@ use hadr_import::name_list;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use hadr_scenario::syntax::tree::Node;
 use hadr_scenario::vocabulary::Vocabulary;
+use hadr_text::phrase;
 
 use super::cloudera_roles::{Role, Service};
 use super::{Export, Settings};
@@ -336,7 +337,11 @@ impl Generator<'_> {
             let is_retired = text(role, "commissionState").starts_with("DECOMMISSION");
             if (is_stopped || is_retired) && !["GATEWAY", "BALANCER"].contains(&text(role, "type"))
             {
-                let name = format!("a stopped {} (counted as running)", text(role, "type"));
+                let kind = text(role, "type");
+                let name = phrase!(
+                    "a stopped {kind} (counted as running)",
+                    "已停止的 {kind}（按运行中计）"
+                );
                 self.export.unassessed.push((role.place, name));
             }
         }

@@ -20,6 +20,7 @@ use hadr_import::{Manager, SourceFile};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 use hadr_scenario::vocabulary::Vocabulary;
+use hadr_text::Phrase;
 
 use crate::hiveserver2::import as hiveserver2;
 
@@ -70,7 +71,7 @@ pub(crate) struct Export {
     pub(crate) hive_servers: hiveserver2::Exported,
     pub(crate) brokers: Vec<ExportedBroker>,
     /// The services and roles that are left out, by name.
-    pub(crate) unassessed: Vec<(SourcePos, String)>,
+    pub(crate) unassessed: Vec<(SourcePos, Phrase)>,
     /// The roles in host groups that may be larger than assumed.
     pub(crate) minimums: Vec<(&'static str, SourcePos)>,
     /// The daemons that the export installs, of the roles that its settings also name.

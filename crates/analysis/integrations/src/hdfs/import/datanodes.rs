@@ -7,6 +7,7 @@ use hadr_import::hadoop::{DATANODE, DATANODES_MAX, NAMENODE};
 use hadr_import::importer::cluster::{Cluster, ImportedProcess, sanitize_name};
 use hadr_import::inventory::hosts::HostTable;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 
 pub(crate) fn too_many(place: SourcePos) -> SpannedError {
     SpannedError::at(place, format!("more than {DATANODES_MAX} hosts")).hint(
@@ -24,7 +25,7 @@ pub(crate) fn add(
         return Err(too_many(*place));
     }
     if let Some((_, place)) = workers.first().filter(|_| cluster.count(NAMENODE) == 0) {
-        let reason = "the files name no NameNode";
+        let reason = StaticPhrase::new("the files name no NameNode", "文件没有指明 NameNode");
         cluster.note(*place, &format!("skipping the DataNodes: {reason}"));
         for (host, place) in workers {
             cluster.facts.state_unmodelled(DATANODE, (&sanitize_name(host), *place), reason);
@@ -37,7 +38,11 @@ pub(crate) fn add(
         let host = table.host(name, *place)?;
         if is_loopback(&host) && !is_single_host {
             cluster.note(*place, "skipping localhost, which Hadoop lists as a worker by default");
-            cluster.facts.state_unmodelled(DATANODE, (&host, *place), "it is Hadoop's default");
+            cluster.facts.state_unmodelled(
+                DATANODE,
+                (&host, *place),
+                StaticPhrase::new("it is Hadoop's default", "这是 Hadoop 的默认值"),
+            );
         } else if seen.insert(host.clone()) {
             cluster.facts.state(&host, ImportedProcess::new(DATANODE), *place);
         }

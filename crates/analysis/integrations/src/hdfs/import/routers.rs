@@ -12,6 +12,7 @@ use hadr_import::importer::cluster::{Cluster, ImportedProcess, list};
 use hadr_import::inventory::gaps::SAMPLED;
 use hadr_import::inventory::hosts::HostTable;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 
 use super::gaps;
 use super::topology::ClusterBuilder;
@@ -131,7 +132,11 @@ impl Routers {
                         hdfs-site.xml too";
             cluster.note(self.place, note);
             for host in Vec::from_iter(cluster.hosts_of(NAMENODE).cloned()) {
-                cluster.facts.doubt(NAMENODE, (&host, self.place), "no file has its address");
+                cluster.facts.doubt(
+                    NAMENODE,
+                    (&host, self.place),
+                    StaticPhrase::new("no file has its address", "没有文件给出其地址"),
+                );
             }
         }
         for (key, classes) in CLASSES {

@@ -11,6 +11,7 @@ use hadr_import::importer::secrets::redact;
 use hadr_import::inventory::hosts::{HostTable, NAMES_MAX};
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_text::StaticPhrase;
 
 use super::{FILER, JOURNALNODE, SECONDARY, addresses, consistency, gaps};
 use crate::zookeeper::import::zoo_cfg::Server;
@@ -238,7 +239,10 @@ impl ClusterBuilder<'_> {
             return Ok(ids);
         }
         for group in others {
-            let reason = "it has no shared edits in these files, so it is a remote nameservice";
+            let reason = StaticPhrase::new(
+                "it has no shared edits in these files, so it is a remote nameservice",
+                "这些文件中没有它的共享编辑日志，因此它是远程的名称服务",
+            );
             self.cluster.facts.state_unmodelled(NAMENODE, (&sanitize_name(&group), place), reason);
             let note =
                 format!("{SHARED_EDITS} is not set for {group}; skipping it as a remote cluster");
@@ -363,7 +367,10 @@ impl ClusterBuilder<'_> {
                 facts.doubt(
                     ZKFC,
                     (&host, place),
-                    "a client's files do not show automatic failover",
+                    StaticPhrase::new(
+                        "a client's files do not show automatic failover",
+                        "客户端的文件不显示自动故障切换",
+                    ),
                 );
             }
         }

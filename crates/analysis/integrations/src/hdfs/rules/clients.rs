@@ -12,6 +12,7 @@ use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::syntax::diagnostic::{distance, nearest};
+use hadr_text::phrase;
 
 use super::fixes::{CONFIGURED, PACKAGE, PROVIDER, hadoop, provider};
 use super::scenarios::on_actives;
@@ -327,8 +328,9 @@ pub(crate) fn sole_namenodes<'a>(design: &Design<'a>) -> Vec<SoleServer<'a>> {
                 _ => "hdfs-",
             };
             // HBase's daemons abort without their directories. The others fail only some requests.
-            let (user, stops_all) = (format!("access to {}", setting.name), services == "hbase-");
+            let stops_all = services == "hbase-";
             let (setting, rule) = (setting.name.as_str(), Some(rule));
+            let user = phrase!("access to {setting}", "对 {setting} 的访问");
             Some(SoleServer { user, services, stops_all, server, setting, rule })
         }));
     }

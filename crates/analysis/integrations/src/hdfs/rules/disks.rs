@@ -10,6 +10,7 @@ use hadr_check::{Design, Family, Finding, Origin, Reproduction, Rule, Severity, 
 use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
 use hadr_scenario::RawSetting;
+use hadr_text::StaticPhrase;
 
 use super::fixes::hadoop;
 use crate::hdfs::analysis::datanodes::have_spare;
@@ -256,19 +257,38 @@ fn shared_directory(design: &Design<'_>) -> Option<Finding> {
 fn one_replica(design: &Design<'_>) -> Option<Finding> {
     const KEY: &str = "dfs.replication";
     let setting = design.all_of(KEY).find(|setting| setting.key == KEY && setting.value == "1")?;
-    let fix = match design.of_role("datanode").count() {
-        count if count == 0 || design.may_have_more("datanode") => {
-            "dfs.replication = 3\n(This needs three DataNodes. With fewer, add DataNodes first.)"
-        }
-        1 => "dfs.replication = 3\n(Add two DataNodes first. No setting helps while there is one.)",
-        2 => "dfs.replication = 2\n(For the usual three replicas, add a DataNode.)",
-        _ => "dfs.replication = 3",
+    let (factor, remark) = match design.of_role("datanode").count() {
+        count if count == 0 || design.may_have_more("datanode") => (
+            3,
+            Some(StaticPhrase::new(
+                "(This needs three DataNodes. With fewer, add DataNodes first.)",
+                "（这需要三个 DataNode，不足时请先添加。）",
+            )),
+        ),
+        1 => (
+            3,
+            Some(StaticPhrase::new(
+                "(Add two DataNodes first. No setting helps while there is one.)",
+                "请先增加两个 DataNode。只有一个时，任何配置都无济于事。",
+            )),
+        ),
+        2 => (
+            2,
+            Some(StaticPhrase::new(
+                "(For the usual three replicas, add a DataNode.)",
+                "要使用通常的三个副本，请再增加一个 DataNode。",
+            )),
+        ),
+        _ => (3, None),
     };
-    let finding = Finding::about(&ONE_REPLICA, Some(setting)).explain(
+    let mut finding = Finding::about(&ONE_REPLICA, Some(setting)).explain(
         "Every DataNode is a single point of failure, however many there are, and any disk failure \
          loses files. NameNode HA does not protect against this.",
-        fix,
+        format!("{KEY} = {factor}"),
     );
+    if let Some(remark) = remark {
+        finding.add_to_fix(remark);
+    }
     let Some(files) = design.namespaces().first().map(|nameservice| file_writers(nameservice.name))
     else {
         return Some(finding);

@@ -10,6 +10,7 @@ use hadr_check::{
     Design, Family, Fault, Finding, Origin, Reproduction, Rule, Severity, Symptom, Workload, fault,
 };
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::StaticPhrase;
 
 use super::fixes::{all_servers, partial_quorum_finding};
 use super::residents::{Residents, noun, preposition, residents};
@@ -240,24 +241,39 @@ fn finding(
     let spread_out =
         format!("Place one NameNode and a majority of each quorum outside this {kind}.");
     let journal = custom_journal::quorums(design, service).unwrap_or_default();
-    let fix = match kind {
-        _ if others.is_empty() => &spread_out,
+    let specific_fix = match kind {
+        _ if others.is_empty() => None,
         _ if !all_met(&journal, &domain.hosts) && design.of_role("redis").next().is_some() => {
-            "Place a cache replica and a majority of Sentinels, at least `quorum`, elsewhere."
+            Some(StaticPhrase::new(
+                "Place a cache replica and a majority of Sentinels, at least `quorum`, elsewhere.",
+                "把一个缓存副本和多数 Sentinel（不少于 quorum）放到别处。",
+            ))
         }
-        _ if !all_met(&journal, &domain.hosts) => {
-            "Place as many journal servers elsewhere as a write needs: over two thirds for PBFT."
-        }
-        "host" | "node" => {
-            "Place enough quorum members on other hosts to keep a majority without this host."
-        }
-        "rack" => "Spread each quorum over three racks, with fewer than half in each.",
-        "region" => "Spread each quorum over three cities, with fewer than half in each.",
-        "domain" => {
+        _ if !all_met(&journal, &domain.hosts) => Some(StaticPhrase::new(
+            "Place as many journal servers elsewhere as a write needs: over two thirds for PBFT.",
+            "把一次写入所需数量的日志服务器放到别处；PBFT 需要超过三分之二。",
+        )),
+        "host" | "node" => Some(StaticPhrase::new(
+            "Place enough quorum members on other hosts to keep a majority without this host.",
+            "把足够多的仲裁成员放到其他主机，使失去该主机后仍有多数派。",
+        )),
+        "rack" => Some(StaticPhrase::new(
+            "Spread each quorum over three racks, with fewer than half in each.",
+            "把每个仲裁组分布到三个机架，使每个机架都少于一半。",
+        )),
+        "region" => Some(StaticPhrase::new(
+            "Spread each quorum over three cities, with fewer than half in each.",
+            "把每个仲裁组分布到三个城市，使每个城市都少于一半。",
+        )),
+        "domain" => Some(StaticPhrase::new(
             "Spread each quorum over three power feeds, chillers or switches, with fewer than \
-             half on each."
-        }
-        _ => "Move quorum members to a third site, so that each site has fewer than half.",
+             half on each.",
+            "把每个仲裁组分布到三路电源、三台冷机或三台交换机上，使每处都少于一半。",
+        )),
+        _ => Some(StaticPhrase::new(
+            "Move quorum members to a third site, so that each site has fewer than half.",
+            "把部分仲裁成员移到第三个站点，使每个站点都少于一半。",
+        )),
     };
     // First make a NameNode inside the failure domain active.
     let mut faults = Vec::new();
@@ -279,7 +295,14 @@ fn finding(
             partial_quorum_finding(design, service, rule, consequence),
             repro.with_fix(all_servers()),
         ),
-        false => (Finding::missing(rule, setting).explain(consequence, fix), repro),
+        false => {
+            let mut finding = Finding::missing(rule, setting).explain(consequence, "");
+            match specific_fix {
+                Some(fix) => finding.add_to_fix(fix),
+                None => finding.instead = spread_out,
+            }
+            (finding, repro)
+        }
     };
     let finding = finding.naming(names);
     // No reproduction if the clients would be lost too.

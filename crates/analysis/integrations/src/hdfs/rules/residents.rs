@@ -5,7 +5,6 @@ use hadr_check::{Design, Origin};
 use hadr_scenario::model::ProcessSpec;
 use hadr_text::{Phrase, phrase};
 
-use crate::chinese;
 use crate::graph::role_label;
 
 pub(super) struct Residents {
@@ -62,7 +61,8 @@ fn hosts(design: &Design<'_>, mut processes: Vec<&ProcessSpec>) -> Vec<Phrase> {
 /// The roles' labels, with a count for neighbours of the same role.
 fn roles(processes: &[&ProcessSpec]) -> Vec<Phrase> {
     let roles = processes.chunk_by(|one, next| one.role == next.role).map(|same| {
-        let label = chinese::name(role_label(&same[0].role).unwrap_or(same[0].role.as_str()));
+        let role = &same[0].role;
+        let label = role_label(role).map_or_else(|| Phrase::verbatim(role), Phrase::from);
         match same.len() {
             1 => label,
             count => phrase!("{count} {label} servers", "{label} × {count}", label),

@@ -4,6 +4,7 @@ use hadr_import::Draft;
 use hadr_import::formats::lines::Line;
 use hadr_import::hadoop::resources::Resources;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError};
+use hadr_text::Phrase;
 
 use super::properties::Properties;
 use super::server::{Server, TOPOLOGY_KEYS, ZOOKEEPER};
@@ -63,7 +64,7 @@ fn add(draft: &mut Draft<'_>, brokers: &[ExportedBroker]) -> Result<(), SpannedE
         // The manager may resolve a value that hadr cannot, and the other services remain valid.
         Err(error) => {
             draft.note(error.place, &format!("skipping Kafka: {}", error.claim));
-            draft.cluster.unassessed.push((first.place, "Kafka".to_string()));
+            draft.cluster.unassessed.push((first.place, Phrase::verbatim("Kafka")));
             Ok(())
         }
     }

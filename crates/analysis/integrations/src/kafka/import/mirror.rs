@@ -6,6 +6,7 @@ use hadr_import::inventory::Need;
 use hadr_import::inventory::hosts::NAMES_MAX;
 use hadr_import::{Draft, SourceFile, host_and_port, same_host};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 
 use super::properties::{Properties, check_type, invalid};
 use super::{BROKER, CONTROLLER, FACTOR, FAMILY, gaps};
@@ -172,7 +173,14 @@ fn add_clusters(draft: &mut Draft<'_>, clusters: &[(&str, Vec<String>)], at: Sou
             let name = Some(format!("{brokers}{number}"));
             facts.state(host, ImportedProcess { role: BROKER, name, group: group.clone() }, at);
             if has_servers {
-                facts.doubt(BROKER, (host, at), "its settings are copied from another cluster");
+                facts.doubt(
+                    BROKER,
+                    (host, at),
+                    StaticPhrase::new(
+                        "its settings are copied from another cluster",
+                        "其配置照搬自另一个集群",
+                    ),
+                );
             }
         }
         let need = |role, gap, prefix| Need {
@@ -195,7 +203,14 @@ fn add_flow(
     let (host, group) = (format!("unknown-{name}"), Some(sanitize_name(&flow.target)));
     let worker = ImportedProcess { role: MIRROR, name: Some(name.clone()), group };
     draft.cluster.facts.state_unnamed(&host, worker, flow.place);
-    draft.cluster.facts.doubt(MIRROR, (&host, flow.place), "no file lists MirrorMaker's workers");
+    draft.cluster.facts.doubt(
+        MIRROR,
+        (&host, flow.place),
+        StaticPhrase::new(
+            "no file lists MirrorMaker's workers",
+            "没有文件列出 MirrorMaker 的工作进程",
+        ),
+    );
     let source = sanitize_name(&flow.source);
     if !draft.cluster.workload_groups.contains(&(BROKER, source.clone())) {
         draft.cluster.workload_groups.push((BROKER, source.clone()));

@@ -24,6 +24,7 @@ use hadr_import::importer::{FileKind, Load};
 use hadr_import::inventory::Need;
 use hadr_import::{Draft, FileFlag, Importer, Paste, SourceFile};
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 use properties::{
     Properties, invalid, is_mirror, is_producer, is_server, is_zookeeper_sample, names_quorum,
 };
@@ -89,11 +90,14 @@ fn recognise(&Sample { path, text, syntax, .. }: &Sample<'_>) -> Option<FileFlag
     }
 }
 
-fn dismiss(file: &Candidate, all: &[Candidate]) -> Option<&'static str> {
+fn dismiss(file: &Candidate, all: &[Candidate]) -> Option<StaticPhrase> {
     let mut servers = all.iter().filter(|other| other.flag == SERVER);
     let is_unused = is_zookeeper_sample(&file.path, &file.text)
         && servers.any(|server| names_quorum(&server.text));
-    is_unused.then_some("Kafka's standalone sample; the brokers name their quorum")
+    is_unused.then_some(StaticPhrase::new(
+        "Kafka's standalone sample; the brokers name their quorum",
+        "Kafka 自带的单机示例；Broker 已指明各自的仲裁组",
+    ))
 }
 
 fn paste(files: &mut Snapshot, flag: FileFlag, fragment: Paste<'_>) -> Result<(), Diagnostic> {

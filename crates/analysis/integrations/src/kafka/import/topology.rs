@@ -4,6 +4,7 @@ use hadr_import::Draft;
 use hadr_import::importer::cluster::ImportedProcess;
 use hadr_import::inventory::Need;
 use hadr_scenario::syntax::diagnostic::SpannedError;
+use hadr_text::StaticPhrase;
 
 use super::server::Server;
 use super::{BROKER, CONTROLLER, FAMILY, gaps};
@@ -56,7 +57,11 @@ pub(super) fn one_cluster(
         let role = if server.is_broker { BROKER } else { CONTROLLER };
         let at = (server.host.as_deref().unwrap_or("localhost"), server.file.start);
         match foreign {
-            Some(_) => draft.cluster.facts.state_unmodelled(role, at, "its file is a sample"),
+            Some(_) => draft.cluster.facts.state_unmodelled(
+                role,
+                at,
+                StaticPhrase::new("its file is a sample", "它的文件只是示例"),
+            ),
             None => draft.cluster.facts.refer(role, at.0, at.1),
         }
     }

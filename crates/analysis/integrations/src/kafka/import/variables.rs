@@ -11,6 +11,7 @@ use hadr_import::containers::settings::{Settings, check_count};
 use hadr_import::containers::spelling::{Edit, Form, Spell};
 use hadr_import::{Bearing, Operation};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::Phrase;
 
 const FILES: [&str; 2] = ["server.properties", "kafka.properties"];
 const INTERNAL_FACTORS: [&str; 2] =
@@ -142,8 +143,16 @@ fn omit_topics(list: &Value, output: &mut Output<'_>) {
         list.text.split(',').map(|topic| topic.split(':').nth(2)?.trim().parse::<u32>().ok());
     let is_redundant = replicas.all(|count| count.is_some_and(|count| 3 <= count));
     let bearing = if is_redundant { Bearing::None } else { Bearing::Findings };
-    let reason = "only the brokers' defaults are simulated; give each topic three replicas";
-    output.expansion.omit(&list.place, "the topics in KAFKA_CREATE_TOPICS", reason, bearing);
+    let reason = Phrase::new(
+        "only the brokers' defaults are simulated; give each topic three replicas",
+        "只仿真了 Broker 的默认值，请为每个主题配置三个副本",
+    );
+    output.expansion.omit(
+        &list.place,
+        Phrase::new("the topics in KAFKA_CREATE_TOPICS", "KAFKA_CREATE_TOPICS 中的主题"),
+        reason,
+        bearing,
+    );
 }
 
 fn add_variables(

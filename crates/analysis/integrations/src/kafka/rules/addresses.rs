@@ -6,6 +6,7 @@ use hadr_check::{Design, Finding, Rule, Severity, SoleServer};
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::Phrase;
 
 use super::BROKER;
 
@@ -104,7 +105,7 @@ fn one_bootstrap(design: &Design<'_>) -> Option<Finding> {
 pub(crate) fn sole_broker<'a>(design: &Design<'a>) -> Option<SoleServer<'a>> {
     let (list, server) = listed_alone(design)?;
     Some(SoleServer {
-        user: "new Kafka producers".into(),
+        user: Phrase::new("new Kafka producers", "新的 Kafka 生产者"),
         services: "kafka-",
         stops_all: false,
         server,

@@ -9,6 +9,7 @@ use hadr_import::hadoop::DATABASE;
 use hadr_import::importer::cluster::{Cluster, ImportedProcess, sanitize_name};
 use hadr_import::inventory::hosts::HostTable;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::{Phrase, StaticPhrase};
 
 use super::gaps;
 use super::vrrp::{Keepalived, OWNER_PRIORITY};
@@ -62,17 +63,28 @@ impl Keepalived {
 
     /// Reports the file as not assessed.
     pub(crate) fn leave_out(&self, cluster: &mut Cluster) {
-        let reason = "no file shows a Metastore or HAProxy behind its address";
+        let reason = StaticPhrase::new(
+            "no file shows a Metastore or HAProxy behind its address",
+            "没有文件显示其地址背后有 Metastore 或 HAProxy",
+        );
         let place = self.leave_out_members(cluster, reason);
-        cluster.omit(place, "keepalived", reason, Bearing::None);
+        cluster.omit(place, Phrase::verbatim("keepalived"), reason.into(), Bearing::None);
     }
 
     /// Reports an address that moves between the databases themselves, which no model does.
     /// `writable` is the number of servers whose files lack `read_only`.
     pub(crate) fn leave_out_for_databases(&self, cluster: &mut Cluster, writable: usize) {
-        let reason = "no model moves an address between databases, so their loss is not simulated";
+        let reason = StaticPhrase::new(
+            "no model moves an address between databases, so their loss is not simulated",
+            "hadr 不仿真地址在数据库之间的漂移，因此未测试数据库故障",
+        );
         let place = self.leave_out_members(cluster, reason);
-        cluster.omit(place, "the failover of the database's virtual IP", reason, Bearing::Figures);
+        cluster.omit(
+            place,
+            Phrase::new("the failover of the database's virtual IP", "数据库虚拟 IP 的故障切换"),
+            reason.into(),
+            Bearing::Figures,
+        );
         cluster.behind_vip.push(DATABASE);
         if 1 < writable {
             TWO_WRITABLE.report(cluster, place);
@@ -80,7 +92,7 @@ impl Keepalived {
     }
 
     /// Returns the line that stands for the file.
-    fn leave_out_members(&self, cluster: &mut Cluster, reason: &'static str) -> SourcePos {
+    fn leave_out_members(&self, cluster: &mut Cluster, reason: StaticPhrase) -> SourcePos {
         for (host, place) in self.instance.iter().flat_map(|instance| &instance.hosts) {
             cluster.facts.state_unmodelled("keepalived", (&sanitize_name(host), *place), reason);
         }
@@ -103,7 +115,11 @@ impl Keepalived {
             return Ok(());
         }
         for (address, place) in cluster.facts.withdraw(role) {
-            cluster.facts.state_unmodelled(role, (&address, place), "it is the virtual IP");
+            cluster.facts.state_unmodelled(
+                role,
+                (&address, place),
+                StaticPhrase::new("it is the virtual IP", "它是虚拟 IP"),
+            );
         }
         for (host, place) in self.members(table)? {
             cluster.facts.state(&host, ImportedProcess::new(role), place);
@@ -112,7 +128,10 @@ impl Keepalived {
         let note = "the virtual IP is modelled as clients that try each HAProxy host in turn";
         cluster.note(instance.place, note);
         cluster.behind_vip.push(role);
-        cluster.unassessed.push((instance.place, "the failover of HAProxy's virtual IP".into()));
+        cluster.unassessed.push((
+            instance.place,
+            Phrase::new("the failover of HAProxy's virtual IP", "HAProxy 虚拟 IP 的故障切换"),
+        ));
         Ok(())
     }
 
@@ -176,8 +195,19 @@ impl Keepalived {
         }
         for place in self.unchecked {
             UNCHECKED_SERVER.report(cluster, place);
-            let reason = "the simulation checks every server; add a check to this one";
-            cluster.omit(place, "a real server without a health check", reason, Bearing::Figures);
+            let reason = Phrase::new(
+                "the simulation checks every server; add a check to this one",
+                "仿真假定每台服务器都有健康检查，请为它添加",
+            );
+            cluster.omit(
+                place,
+                Phrase::new(
+                    "a real server without a health check",
+                    "没有健康检查的 LVS 后端服务器",
+                ),
+                reason,
+                Bearing::Figures,
+            );
         }
         let mut is_first = true;
         for section in self.virtual_servers {

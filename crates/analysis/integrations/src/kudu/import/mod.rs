@@ -12,6 +12,7 @@ use hadr_import::importer::{FileKind, Load};
 use hadr_import::inventory::Need;
 use hadr_import::{Bearing, Draft, FileFlag, Importer, SourceFile};
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError};
+use hadr_text::phrase;
 
 use self::file::{Address, FlagFile};
 use super::{MASTER, REPLICAS, TSERVER};
@@ -149,11 +150,14 @@ fn compare_servers(draft: &mut Draft<'_>, files: &[FlagFile], role: &str) {
         is_modelled(&line.key) && servers.iter().any(differs)
     });
     if let Some(Line { key, place, .. }) = differing {
-        let reason = format!("only one value of {key} is simulated; give each {role} the same");
+        let reason = phrase!(
+            "only one value of {key} is simulated; give each {role} the same",
+            "{key} 只仿真一个取值；请为每个 {role} 设置相同的值"
+        );
         draft.cluster.omit(
             *place,
-            &format!("the differing flags of {role}"),
-            &reason,
+            phrase!("the differing flags of {role}", "{role} 互不相同的启动选项"),
+            reason,
             Bearing::Findings,
         );
     }

@@ -17,6 +17,7 @@ use hadr_import::hadoop::DATABASE;
 use hadr_import::hadoop::flags::PATRONI_YML;
 use hadr_import::importer::secrets::REDACTED;
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::{Phrase, phrase};
 
 use super::patroni::ADDRESS;
 use super::patroni_clusters::{LOCK_PATH, Lock, RAFT_ADDRESSES, STORES};
@@ -235,18 +236,26 @@ fn add(services: &[Service], output: &mut Output<'_>) -> Result<(), Diagnostic> 
         return Ok(());
     }
     for (service, _) in clusters.flatten() {
-        let reason = "it belongs to another Patroni cluster, and only the largest is assessed; \
-                      pass a copy of the file with the services of one cluster";
+        let reason = Phrase::new(
+            "it belongs to another Patroni cluster, and only the largest is assessed; \
+                      pass a copy of the file with the services of one cluster",
+            "它属于另一个 Patroni 集群，而只有最大的集群被评估；请传入只含一个集群的服务的文件副本",
+        );
         output.handled.insert((service.label.clone(), service.place.clone()));
-        output.expansion.omit(&service.place, &service.label, reason, Bearing::Findings);
+        let name = Phrase::quoted(&service.label);
+        output.expansion.omit(&service.place, name, reason, Bearing::Findings);
     }
     for (service, settings) in members.into_iter().zip(&all) {
         let place = &service.place;
         if shared_settings(settings) != shared_settings(&all[0]) {
-            let reason = "its bootstrap.dcs differs from the first member's, and whichever starts \
-                          first decides; make them the same";
-            let name = format!("the settings of {}", service.label);
-            output.expansion.omit(place, &name, reason, Bearing::Findings);
+            let reason = Phrase::new(
+                "its bootstrap.dcs differs from the first member's, and whichever starts \
+                          first decides; make them the same",
+                "它的 bootstrap.dcs 与第一个成员的不同，先启动者生效；请改为一致",
+            );
+            let label = &service.label;
+            let name = phrase!("the settings of {label}", "`{label}` 的配置");
+            output.expansion.omit(place, name, reason, Bearing::Findings);
         }
         output.add_containers(DATABASE, service);
         output.check_script(service);

@@ -2,6 +2,8 @@
 
 use hadr_import::inventory::gaps::Hosts::Numbered;
 use hadr_import::inventory::gaps::{Gap, all};
+use hadr_text::StaticPhrase;
 
-pub(super) const NODE_MANAGERS: Gap =
-    all(3, Numbered("unknown-nm")).pooled().because("no file lists the NodeManagers");
+pub(super) const NODE_MANAGERS: Gap = all(3, Numbered("unknown-nm"))
+    .pooled()
+    .because(StaticPhrase::new("no file lists the NodeManagers", "没有文件列出 NodeManager"));

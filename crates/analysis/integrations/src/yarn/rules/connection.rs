@@ -4,6 +4,7 @@ use hadr_check::{Design, Finding, Origin, Rule, Severity, SoleServer};
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
+use hadr_text::Phrase;
 
 use super::{get, has_value};
 
@@ -50,7 +51,7 @@ pub(super) fn find(design: &Design<'_>) -> Option<Finding> {
 pub(crate) fn sole_server<'a>(design: &Design<'a>) -> Option<SoleServer<'a>> {
     let (list, server) = listed_alone(design)?;
     Some(SoleServer {
-        user: "YARN's access to ZooKeeper".into(),
+        user: Phrase::new("YARN's access to ZooKeeper", "YARN 对 ZooKeeper 的访问"),
         services: "yarn-",
         stops_all: true,
         server,

@@ -9,6 +9,7 @@ use hadr_import::importer::cluster::ImportedProcess;
 use hadr_import::inventory::Need;
 use hadr_import::{host_and_port, name_list, same_host};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+use hadr_text::StaticPhrase;
 
 use super::gaps;
 use super::zoo_cfg::Server;
@@ -253,7 +254,10 @@ impl ClusterBuilder<'_> {
                 let note =
                     format!("skipping server.{}: it is an observer and does not vote", server.id);
                 self.note(server.place, &note);
-                let reason = "it is an observer and does not vote";
+                let reason = StaticPhrase::new(
+                    "it is an observer and does not vote",
+                    "它是观察者，不参与投票",
+                );
                 self.cluster.facts.state_unmodelled(ZOOKEEPER, (&host, server.place), reason);
                 continue;
             }

@@ -10,6 +10,7 @@ use hadr_import::containers::settings::Settings;
 use hadr_import::containers::spelling::{Edit, Form, Spell, Target};
 use hadr_import::{Bearing, Operation};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_text::Phrase;
 
 use super::{config_of, mark_imported, owner};
 use crate::kafka::import::image::{FACTOR, FILE};
@@ -70,9 +71,14 @@ fn strength(own: &Settings, defaults: &Settings) -> (bool, bool, bool, bool) {
 pub(super) fn omit_foreign(all: &[Resource<'_>], cluster: &Resource<'_>, output: &mut Output<'_>) {
     for topic in all.iter().filter(|topic| owner(topic) != cluster.name) {
         mark_imported(topic, output);
-        let (place, reason) =
-            (&topic.node.place, "its strimzi.io/cluster label does not name this cluster");
-        output.expansion.omit(place, &topic.label(), reason, Bearing::None);
+        let (place, reason) = (
+            &topic.node.place,
+            Phrase::new(
+                "its strimzi.io/cluster label does not name this cluster",
+                "其 strimzi.io/cluster 标签指向的不是本集群",
+            ),
+        );
+        output.expansion.omit(place, Phrase::quoted(&topic.label()), reason, Bearing::None);
         let note = "skipping the topics whose strimzi.io/cluster label does not name this cluster";
         output.remark(place, note, &plain_name(topic.name));
     }
