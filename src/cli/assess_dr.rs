@@ -4,7 +4,8 @@ use std::ops::RangeInclusive;
 
 use clap::Args;
 use hadr_assess::dr::DrInputs;
-use hadr_plan::estate::{notation, units};
+use hadr_plan::estate::units;
+use hadr_scenario::syntax::notation;
 
 const HEADING: &str = "Disaster recovery";
 

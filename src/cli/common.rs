@@ -6,8 +6,6 @@ use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 
 use clap::{Args, ValueEnum};
-use hadr_core::engine::config::{Unit, parse_duration};
-use hadr_core::engine::time::SimDuration;
 use hadr_oracle::Verdict;
 use hadr_report::format::paint::Paint;
 use hadr_scenario::model::Settings;
@@ -112,11 +110,6 @@ pub(super) struct SetArgs {
     /// the configuration from another scenario file.
     #[arg(long = "set", value_name = "PATH=VALUE", help_heading = "Scenario")]
     pub(super) sets: Vec<String>,
-}
-
-/// Parses a duration argument. The default unit is seconds.
-pub(super) fn span(text: &str) -> Result<SimDuration, String> {
-    parse_duration(text, Some(Unit::Secs))
 }
 
 /// Prints to stdout. A broken pipe is ignored. Other errors, such as a full disk, exit with status

@@ -2,11 +2,11 @@
 
 use clap::Args;
 use hadr_campaign::assessment::{ClassTargets, Confidence, Targets};
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
 use hadr_notes::{NoteKind, Notes};
 use hadr_recovery::{FailureClass, Seconds};
 use hadr_report::notes::sentence;
+use hadr_scenario::syntax::duration;
 
 use super::Failure;
 use super::common::print_stderr;
@@ -119,24 +119,20 @@ impl TargetArgs {
 
 fn target(text: &str) -> Result<Target, String> {
     let Some((name, limit)) = text.split_once('=') else {
-        return Ok(Target { class: None, limit: duration(text)? });
+        return Ok(Target { class: None, limit: duration::parse(text)? });
     };
     let classes = || ClassTargets::CLASSES.iter().copied();
     let class = classes().find(|class| class.name() == name).ok_or_else(|| {
         let names = Vec::from_iter(classes().map(FailureClass::name)).join(", ");
         format!("unknown failure class; expected one of {names}")
     })?;
-    Ok(Target { class: Some(class), limit: duration(limit)? })
+    Ok(Target { class: Some(class), limit: duration::parse(limit)? })
 }
 
 fn percentage(text: &str) -> Result<f64, String> {
     let valid = Confidence::PERCENTAGES;
     let percent = text.parse().ok().filter(|percent| valid.contains(percent));
     percent.ok_or_else(|| format!("expected a number from {} to {}", valid.start(), valid.end()))
-}
-
-pub(super) fn duration(text: &str) -> Result<SimDuration, String> {
-    if text == "0" { Ok(SimDuration::ZERO) } else { parse_duration(text, None) }
 }
 
 fn amount(text: &str) -> Result<f64, String> {

@@ -8,6 +8,7 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_report::run::metrics::{Naming, alert_test, open_metrics};
 use hadr_runner::Session;
 use hadr_runner::monitor::Monitored;
+use hadr_scenario::syntax::duration;
 
 use super::{Failure, Outcome};
 use crate::files::guard;
@@ -39,7 +40,7 @@ pub(super) struct MetricsArgs {
 }
 
 fn interval(text: &str) -> Result<SimDuration, String> {
-    let interval = super::compare_targets::duration(text)?;
+    let interval = duration::parse(text)?;
     let ms = interval.as_millis();
     match (1..=86_400_000).contains(&ms) && interval == SimDuration::from_millis(ms) {
         true => Ok(interval),

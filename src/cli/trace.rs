@@ -6,7 +6,6 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
@@ -16,6 +15,7 @@ use hadr_report::trace::state;
 use hadr_runner::trace::{Step, Trace, TraceFilter};
 use hadr_runner::{Record, Watch};
 use hadr_scenario::Vocabulary;
+use hadr_scenario::syntax::duration;
 
 use super::common::{print, print_stderr};
 use super::point_of_no_return::{self, PointArgs};
@@ -112,7 +112,7 @@ pub(super) struct TraceArgs {
 }
 
 fn parse_time(text: &str) -> Result<SimTime, String> {
-    parse_duration(text, Some(Unit::Secs)).map(|span| SimTime::START + span)
+    duration::parse_or_seconds(text).map(|span| SimTime::START + span)
 }
 
 /// The default window: the worst outages and the first violation, with a one-second margin. Covers

@@ -31,6 +31,7 @@ mod delayed;
 mod determinism;
 mod distcp;
 mod dr_designs;
+mod durations;
 mod elasticsearch;
 mod estate_reference;
 mod examples;

@@ -23,6 +23,7 @@ use hadr_report::command_line::{CommandLine, replay_command};
 use hadr_report::hypothetical::Hypothetical;
 use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
+use hadr_scenario::syntax::duration;
 
 use self::results::Results;
 use super::campaign::interrupt_flag;
@@ -84,7 +85,7 @@ pub(super) struct FuzzArgs {
 
     /// Stop after this wall-clock time (such as 60s or 5m) instead of after --runs; minimizing a
     /// finding takes additional time
-    #[arg(long, value_name = "DURATION", value_parser = super::common::span,
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse_or_seconds,
           help_heading = "Search")]
     time: Option<SimDuration>,
 

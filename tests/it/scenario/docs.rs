@@ -24,6 +24,7 @@ fn fields(shape: &Shape, into: &mut Vec<&'static str>) {
         Shape::Either(shapes) => shapes.iter().for_each(|shape| fields(shape, into)),
         Shape::Text(_)
         | Shape::OneOf(_)
+        | Shape::Exactly(_)
         | Shape::Name(_)
         | Shape::Span
         | Shape::Count

@@ -36,8 +36,6 @@ pub(crate) const BACKUP_INTERVALS: [SimDuration; 9] = [
 ];
 const RETENTION_DAYS: [u64; 6] = [7, 14, 30, 90, 180, 365];
 
-/// The default limit on the first copy over a link. A longer one is listed as a risk.
-pub(crate) const FIRST_COPY: SimDuration = minutes(30 * 24 * 60);
 /// The length of `main-isolated`.
 pub(crate) const ISOLATION: SimDuration = minutes(30);
 /// The length of `long-isolation`.

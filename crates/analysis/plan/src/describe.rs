@@ -1,6 +1,6 @@
 //! Turns a finalist that has passed into the plan that reports show.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use hadr_campaign::assessment::TargetVerdict;
 use hadr_notes::{Note, NoteKind, Notes};
@@ -47,38 +47,6 @@ pub(crate) struct Answer<'a> {
     pub(crate) is_final: bool,
 }
 
-fn assumptions(estate: &Estate) -> Assumptions {
-    let (options, times) = (&estate.options, &estate.prices.recovery);
-    let settings = estate.configurations.iter().flat_map(|configuration| &configuration.settings);
-    let mut seen = BTreeSet::new();
-    let own_keys = settings.map(|setting| &setting.key).filter(|key| seen.insert(*key));
-    Assumptions {
-        operator_response_s: Seconds(options.operators.response),
-        operator_decision_s: Seconds(options.operators.decision),
-        operator_step_s: Seconds(options.operators.step),
-        restart_clients_s: Seconds(options.operators.restart_clients),
-        provision_s: Seconds(times.provision),
-        rebuild_site_s: Seconds(times.rebuild_site),
-        investigate_s: Seconds(times.investigate),
-        clean_servers_s: Seconds(estate.clean_servers(0)),
-        detect_corruption_s: Seconds(options.detect_corruption),
-        restore_gbit_s: estate.restore_gbit_s(),
-        copy_gbit_s: estate.copy_gbit_s(),
-        peak_factor: options.peak_factor,
-        link_efficiency_percent: percent(options.link_efficiency),
-        margin_percent: percent(options.margin),
-        growth_percent: percent(options.growth.per_year),
-        horizon_s: Seconds(options.growth.horizon),
-        synchronous_distance_km: options.synchronous_km,
-        disk_share_percent: 100.0 * cost::DISK_SHARE,
-        has_kerberos: estate.configurations.iter().any(|it| it.has_kerberos),
-        has_lease_agent: options.tools.lease_agent,
-        has_failover_controller: options.tools.failover_controller,
-        allows_divergence: options.allows_divergence,
-        own_settings: own_keys.cloned().collect(),
-    }
-}
-
 /// The parts of an outcome that do not depend on what a search has found.
 pub(crate) fn without_plan(
     estate: &Estate,
@@ -108,16 +76,12 @@ pub(crate) fn without_plan(
             first_reported_seed: first_fresh_seed,
             confidence: rule.confidence,
         },
-        assumptions: assumptions(estate),
+        assumptions: Assumptions::of(estate),
         notes: Notes::default(),
     }
 }
 
 /// Without the rounding error of the multiplication.
-fn percent(share: f64) -> f64 {
-    (share * 1e8).round() / 1e6
-}
-
 /// A note for each link that hadr had to assume.
 pub(crate) fn assumed_links(estate: &Estate) -> impl Iterator<Item = Note> {
     estate.sites.iter().filter_map(|site| {

@@ -14,6 +14,7 @@ use serde::{Serialize, Serializer};
 
 use crate::blueprint::Blueprint;
 use crate::design::{Systems, Timeouts};
+pub use crate::estate::Assumptions;
 use crate::estate::Measure;
 use crate::{DesignKind, Disaster, Protection, production};
 
@@ -162,35 +163,6 @@ pub struct SearchSummary {
     #[serde(skip)]
     pub first_reported_seed: u64,
     pub confidence: Confidence,
-}
-
-/// The inputs that are not simulated, whether the estate gives them or not.
-#[derive(Clone, Debug, Serialize)]
-pub struct Assumptions {
-    pub operator_response_s: Seconds,
-    pub operator_decision_s: Seconds,
-    pub operator_step_s: Seconds,
-    pub restart_clients_s: Seconds,
-    pub provision_s: Seconds,
-    pub rebuild_site_s: Seconds,
-    pub investigate_s: Seconds,
-    pub clean_servers_s: Seconds,
-    pub detect_corruption_s: Seconds,
-    pub restore_gbit_s: f64,
-    pub copy_gbit_s: f64,
-    pub peak_factor: f64,
-    pub link_efficiency_percent: f64,
-    pub margin_percent: f64,
-    pub growth_percent: f64,
-    pub horizon_s: Seconds,
-    pub synchronous_distance_km: u64,
-    pub disk_share_percent: f64,
-    pub has_kerberos: bool,
-    pub has_lease_agent: bool,
-    pub has_failover_controller: bool,
-    pub allows_divergence: bool,
-    /// The keys that come from the user's configuration files.
-    pub own_settings: Vec<String>,
 }
 
 #[derive(Clone, Debug, Serialize)]

@@ -5,9 +5,9 @@ use hadr_core::engine::time::SimDuration;
 use hadr_recovery::basis::Basis;
 use hadr_recovery::{FailureClass, Seconds};
 
-use crate::arithmetic::FIRST_COPY;
 use crate::describe::Answer;
 use crate::design::System;
+use crate::estate::default_first_copy;
 use crate::outcome::{ApplicationPlan, Change, Measured, Risk, RiskKind, SitePlan};
 use crate::search::Query;
 use crate::{Disaster, Protection, what_if};
@@ -104,7 +104,7 @@ pub(crate) fn of(answer: &Answer<'_>, plans: &[ApplicationPlan], sites: &[SitePl
 
     // The search keeps to the default limit, so this takes a longer `first_copy`.
     let mut copies = sites.iter().filter_map(|site| Some(site.link.as_ref()?.first_copy_s));
-    if copies.any(|time| FIRST_COPY < time.0) {
+    if copies.any(|time| default_first_copy() < time.0) {
         risks.push(Risk {
             kind: RiskKind::SlowFirstCopy,
             applications: Vec::new(),

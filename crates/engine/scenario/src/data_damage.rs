@@ -2,13 +2,13 @@
 //!
 //! A run only records when they strike. Their effect spans days, so it is computed.
 
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::{Fault, Group, Kind};
 
 use crate::model::Scenario;
 use crate::reader::fields::Fields;
 use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::duration;
 
 const DEFAULT_DELAY: SimDuration = SimDuration::from_secs(3 * 86_400);
 
@@ -42,7 +42,7 @@ fn parse(kind: &Kind) -> Option<Result<DataDamage, &'static str>> {
             Err("give its reach: arguments = [\"clusters\"] or [\"credentials\"]")
         }
         ("detect-corruption", []) => Ok(DataDamage::Corruption(None)),
-        ("detect-corruption", [delay]) => parse_duration(delay, None)
+        ("detect-corruption", [delay]) => duration::parse(delay)
             .map(|delay| DataDamage::Corruption(Some(delay)))
             .map_err(|_| one_delay),
         ("detect-corruption", _) => Err(one_delay),

@@ -138,14 +138,6 @@ pub struct Operators {
     pub restart_clients: SimDuration,
 }
 
-impl Default for Operators {
-    fn default() -> Operators {
-        let [response, decision, step, restart_clients] =
-            [300, 1_800, 300, 120].map(SimDuration::from_secs);
-        Operators { response, decision, step, restart_clients }
-    }
-}
-
 impl Operators {
     /// The time of each step that gets a cold site running.
     pub const fn preparation(&self) -> SimDuration {

@@ -8,42 +8,42 @@ use hadr_recovery::FailureClass;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::tree::Node;
 
-use super::fields::{self, Fields, Read, duration, expected, flag, items, quantity};
+use super::keys::{application, classes, cluster, target, top};
 use super::location::{self, Location};
 use super::names::{self, ClusterName, file_stem};
+use super::table::{Fields, Key};
+use super::values::{self, Read, expected, items, quantity};
 use super::{
     APPLICATIONS_MAX, Application, DataShares, EstateCluster, Measure, Site, Target, Targets,
-    Today, keys, units,
+    Today, units,
 };
 use crate::Protection;
-use crate::arithmetic::FIRST_COPY;
 use crate::design::{System, Systems};
-
-const SERVERS_MAX: u64 = 100_000;
-pub(super) const DATA_TB_MAX: f64 = 3e5;
 
 /// The entries of `[[cluster]]`, without their tenants, and the `config` of each that has one.
 pub(super) fn shared_clusters<'a>(
-    top: Fields<'a>,
+    estate: Fields<'a>,
     sites: &[Site],
 ) -> Read<(Vec<EstateCluster>, Vec<&'a Node>)> {
     let (mut clusters, mut configs) = (Vec::<EstateCluster>::new(), Vec::new());
-    for node in top.tables("cluster", APPLICATIONS_MAX)? {
-        let table = Fields::new(node, "[[cluster]]", keys::CLUSTER)?;
-        let name = table.unique_name(clusters.iter().flat_map(|cluster| &cluster.name))?;
-        let systems = table.required("uses", "[\"hdfs\"]", systems)?;
-        let servers = table.optional("servers", servers)?;
-        let config = node.get("config");
+    for node in estate.tables(&top::CLUSTER, APPLICATIONS_MAX)? {
+        let table = Fields::new(node, &cluster::TABLE)?;
+        let taken = clusters.iter().flat_map(|cluster| &cluster.name);
+        let name = table.unique_name(&cluster::NAME, taken)?;
+        let systems = table.get(&cluster::USES)?;
+        let servers = table.optional(&cluster::SERVERS)?;
+        let config = table.node_of(&cluster::CONFIG);
         configs.extend(config);
+
+        let suffixes = table.node_of(&cluster::SUFFIXES).map(|node| suffixes(node, sites));
         clusters.push(EstateCluster {
-            names: ClusterName::of(&name, table.optional("id", names::id)?),
-            suffixes: table.optional("suffixes", |it| suffixes(it, sites))?.unwrap_or_default(),
+            names: ClusterName::of(&name, table.optional(&cluster::ID)?),
+            suffixes: suffixes.transpose()?.unwrap_or_default(),
             name: Some(name),
             systems,
             servers,
-            is_in_object_store: table
-                .optional("object_storage", |node| object_storage(node, systems, servers))?
-                .unwrap_or(false),
+            is_in_object_store: is_in_object_store(table, systems, servers)?,
+            // The estate's own configuration has the index 0.
             configuration: config.map_or(0, |_| configs.len()),
             tenants: Vec::new(),
         });
@@ -64,15 +64,9 @@ fn suffixes(node: &Node, sites: &[Site]) -> Read<BTreeMap<usize, String>> {
     entries.collect()
 }
 
-fn servers(node: &Node) -> Read<u64> {
-    let count = node.scalar().and_then(|text| text.replace('_', "").parse().ok());
-    let valid = count.filter(|count| (1..=SERVERS_MAX).contains(count));
-    valid.ok_or_else(|| expected(node, &format!("a whole number from 1 to {SERVERS_MAX}")))
-}
-
-fn object_storage(node: &Node, systems: Systems, servers: Option<u64>) -> Read<bool> {
-    let refused = |message, hint| Err(SpannedError::at(node.place, message).hint(hint));
-    match flag(node)? {
+fn is_in_object_store(table: Fields<'_>, systems: Systems, servers: Option<u64>) -> Read<bool> {
+    let refused = |message, hint| Err(table.error(&cluster::OBJECT_STORAGE, message).hint(hint));
+    match table.get(&cluster::OBJECT_STORAGE)? {
         true if systems.has(System::Kafka) || systems.has(System::Kudu) => refused(
             "Kafka and Kudu keep their data on their own disks",
             "give them a cluster of their own",
@@ -87,18 +81,17 @@ fn object_storage(node: &Node, systems: Systems, servers: Option<u64>) -> Read<b
 
 /// The applications in order of RTO. Each joins one of `clusters`, or gets a new one.
 pub(super) fn read(
-    top: Fields<'_>,
+    estate: Fields<'_>,
     sites: &[Site],
     clusters: &mut Vec<EstateCluster>,
     sources: &Sources,
 ) -> Read<Vec<Application>> {
-    let mut all: Vec<Application> = Vec::new();
-    let tables = top.tables("application", APPLICATIONS_MAX)?;
-    for node in tables {
-        let own = Fields::new(node, "[[application]]", keys::APPLICATION)?;
-        let name = own.unique_name(all.iter().map(|application| &application.name))?;
+    let (mut all, mut tables) = (Vec::<Application>::new(), Vec::new());
+    for node in estate.tables(&top::APPLICATION, APPLICATIONS_MAX)? {
+        let own = Fields::new(node, &application::TABLE)?;
+        let name = own.unique_name(&application::NAME, all.iter().map(|other| &other.name))?;
         let line = sources.line_and_column(node.place).0;
-        let given_id = own.optional("id", names::application_id)?;
+        let given_id = own.optional(&application::ID)?;
         let default_id = || names::unreserved(names::default_id(&name, "app"));
         let id = given_id.clone().unwrap_or_else(default_id);
         if let Some(other) = all.iter().find(|other| other.id == id) {
@@ -110,27 +103,24 @@ pub(super) fn read(
             return Err(SpannedError::at(node.place, message).hint(hint));
         }
 
-        let application = application(own, top, sites, clusters)?;
+        let application = read_application(own, estate, sites, clusters)?;
         let cluster = &mut clusters[application.cluster];
-        match (&cluster.name, node.get("cluster_id")) {
-            (None, cluster_id) => {
-                let cluster_id = cluster_id.map(names::id).transpose()?;
-                cluster.names = ClusterName::of(&name, cluster_id.or(given_id));
-            }
-            (Some(_), Some(cluster_id)) => {
-                let error = SpannedError::at(cluster_id.place, "the application shares a cluster");
-                return Err(error.hint("set `id` in its [[cluster]] instead"));
-            }
-            (Some(_), None) => {}
+        if cluster.name.is_none() {
+            let cluster_id = own.optional(&application::CLUSTER_ID)?;
+            cluster.names = ClusterName::of(&name, cluster_id.or(given_id));
+        } else if own.node_of(&application::CLUSTER_ID).is_some() {
+            let error = own.error(&application::CLUSTER_ID, "the application shares a cluster");
+            return Err(error.hint("set `id` in its [[cluster]] instead"));
         }
         all.push(Application { name, id, line, ..application });
+        tables.push(own);
     }
     if all.is_empty() {
-        return Err(top.missing("application"));
+        return Err(estate.no_tables(&top::APPLICATION));
     }
-    location::assign(&mut all, tables)?;
+    location::assign(&mut all, &tables)?;
 
-    all.sort_by_key(|it| (it.targets.limit(Measure::Rto, FailureClass::Site), it.name.clone()));
+    all.sort_by_key(|own| (own.targets.limit(Measure::Rto, FailureClass::Site), own.name.clone()));
     let mut stems = BTreeSet::new();
     for (at, application) in all.iter_mut().enumerate() {
         application.file_stem = file_stem(&application.name, &mut stems);
@@ -141,8 +131,8 @@ pub(super) fn read(
 
 /// The application's cluster, and those of its systems that the application uses.
 fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize, Systems)> {
-    let Some(node) = own.node.get("cluster") else {
-        let systems = own.required("uses", "[\"hdfs\"]", systems)?;
+    let Some(node) = own.node_of(&application::CLUSTER) else {
+        let systems = own.get(&application::USES)?;
         clusters.push(EstateCluster { systems, ..EstateCluster::default() });
         return Ok((clusters.len() - 1, systems));
     };
@@ -153,51 +143,44 @@ fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize,
         let error = SpannedError::at(node.place, "the estate has no [[cluster]]");
         return Err(error.hint("add one with this name, or replace `cluster` with `uses`"));
     }
-    let at = fields::position(node, "cluster", names)?;
-    let offered = clusters[at].systems;
-    let used = own.optional("uses", |node| match systems(node)? {
-        used if offered.includes(used) => Ok(used),
-        used => {
-            let lacking = used.names().filter(|name| offered.names().all(|it| it != *name));
-            let lacking = Vec::from_iter(lacking).join(", ");
-            let error = SpannedError::at(node.place, format!("its cluster does not run {lacking}"));
-            Err(error.hint("add that to the cluster's `uses`, or remove it here"))
-        }
-    })?;
-    Ok((at, used.unwrap_or(offered)))
+    let index = values::position(node, "cluster", names)?;
+
+    let offered = clusters[index].systems;
+    let used = own.optional(&application::USES)?.unwrap_or(offered);
+    if !offered.includes(used) {
+        let lacking = used.names().filter(|name| offered.names().all(|other| other != *name));
+        let lacking = Vec::from_iter(lacking).join(", ");
+        let error = own.error(&application::USES, format!("its cluster does not run {lacking}"));
+        return Err(error.hint("add that to the cluster's `uses`, or remove it here"));
+    }
+    Ok((index, used))
 }
 
 /// An application without its name, ID, line and location.
-fn application(
+fn read_application(
     own: Fields<'_>,
-    top: Fields<'_>,
+    estate: Fields<'_>,
     sites: &[Site],
     clusters: &mut Vec<EstateCluster>,
 ) -> Read<Application> {
     let (cluster, systems) = placement(own, clusters)?;
-    let data_tb = own.required("data", "\"40 TB\"", |node| {
-        let what = "a size from 1 GB to 300 PB with its unit, such as \"40 TB\"";
-        quantity(node, units::size_tb, 1e-3..=DATA_TB_MAX, what)
-    })?;
-    let daily_change_tb = own.required("daily_change", "\"1 TB\"", |node| {
-        let parse = |text: &str| {
-            let text = text.trim().trim_end_matches("/day").trim_end_matches("/d");
-            let share = units::percentage(text).map(|share| share * data_tb);
-            units::size_tb(text).or(share).or((text == "0").then_some(0.0))
-        };
-        let what = "up to 100 PB with its unit, such as \"1 TB\", or a share such as \"2%\"";
-        quantity(node, parse, 0.0..=1e5, what)
-    })?;
+    let data_tb = own.get(&application::DATA)?;
+    let daily_change_tb = daily_change_tb(own.required_node(&application::DAILY_CHANGE)?, data_tb)?;
 
-    // Only HDFS has erasure coding.
-    let is_in_hdfs = systems.has_namenodes();
-    let storage_factor =
-        |table: Fields<'_>| table.optional("storage_factor", |it| fields::factor(it, 16.0));
-    let capacity =
-        |table: Fields<'_>| table.optional("capacity_after_failover", |it| fields::share(it, 1.0));
-    let retention = |table: Fields<'_>| table.optional("retention", duration);
-    let protections = own.optional("protection", protections)?.unwrap_or(Protection::ALL.into());
-    let today = own.optional("today", |node| Today::read(node, sites, systems, &protections))?;
+    let protections = own.optional(&application::PROTECTION)?.unwrap_or(Protection::ALL.into());
+    let today = match own.node_of(&application::TODAY) {
+        Some(node) => Today::read(node, sites, systems, &protections)?,
+        None => Today::default(),
+    };
+    let shares = DataShares::read(own, systems, data_tb)?;
+
+    // These fields have a default for the whole estate. Only HDFS has erasure coding.
+    let storage_factor = own.optional(&application::STORAGE_FACTOR)?;
+    let storage_factor = storage_factor
+        .or(estate.optional(&top::STORAGE_FACTOR)?.filter(|_| systems.has_namenodes()));
+    let capacity = own.optional(&application::CAPACITY)?.unwrap_or(estate.get(&top::CAPACITY)?);
+    let retention = own.optional(&application::RETENTION)?.or(estate.optional(&top::RETENTION)?);
+
     Ok(Application {
         name: String::new(),
         file_stem: String::new(),
@@ -207,13 +190,13 @@ fn application(
         systems,
         data_tb,
         daily_change_tb,
-        shares: DataShares::read(own.node.get("data_in"), systems, data_tb)?,
-        storage_factor: storage_factor(own)?.or(storage_factor(top)?.filter(|_| is_in_hdfs)),
-        capacity_after_failover: capacity(own)?.or(capacity(top)?).unwrap_or(1.0),
-        retention: retention(own)?.or(retention(top)?).unwrap_or_default(),
+        shares,
+        storage_factor,
+        capacity_after_failover: capacity,
+        retention: retention.unwrap_or_default(),
         protections,
-        targets: targets(own, top)?,
-        today: today.unwrap_or_default(),
+        targets: targets(own, estate)?,
+        today,
         production_gap: None,
         is_production_tested: false,
         production_figures: Vec::new(),
@@ -221,12 +204,22 @@ fn application(
     })
 }
 
-fn systems(node: &Node) -> Read<Systems> {
+fn daily_change_tb(node: &Node, data_tb: f64) -> Read<f64> {
+    let parse = |text: &str| {
+        let text = text.trim().trim_end_matches("/day").trim_end_matches("/d");
+        let share = units::percentage(text).map(|share| share * data_tb);
+        units::size_tb(text).or(share).or((text == "0").then_some(0.0))
+    };
+    let what = "up to 100 PB with its unit, such as \"1 TB\", or a share such as \"2%\"";
+    quantity(node, parse, 0.0..=1e5, what)
+}
+
+pub(super) fn systems(node: &Node) -> Read<Systems> {
+    let names = System::ALL.map(|(_, name, _)| name);
     let mut found = Vec::new();
     for item in items(node) {
-        let name = fields::text(item)?.to_lowercase();
-        let unknown =
-            || SpannedError::unknown(item.place, "system", &name, System::ALL.map(|it| it.1));
+        let name = values::text(item)?.to_lowercase();
+        let unknown = || SpannedError::unknown(item.place, "system", &name, names);
         match (System::ALL.iter().find(|(_, known, _)| *known == name), &*name) {
             (Some((system, ..)), _) => found.push(*system),
             // It follows from the systems that need it.
@@ -240,71 +233,59 @@ fn systems(node: &Node) -> Read<Systems> {
             (None, _) => return Err(unknown()),
         }
     }
-    let names = System::ALL.map(|(_, name, _)| name).join(", ");
+
+    let names = names.join(", ");
     let systems = Some(Systems::from_iter(found)).filter(|systems| !systems.is_empty());
     systems.ok_or_else(|| expected(node, &format!("at least one of {names}")))
 }
 
-fn protections(node: &Node) -> Read<Vec<Protection>> {
+pub(super) fn protections(node: &Node) -> Read<Vec<Protection>> {
     let names = Protection::ALL.map(Protection::name);
     if items(node).is_empty() {
         return Err(expected(node, &format!("at least one of {}", names.join(", "))));
     }
     let read = |item: &Node| {
-        let name = fields::text(item)?;
+        let name = values::text(item)?;
         let found = Protection::ALL.into_iter().find(|known| known.name() == name);
         found.ok_or_else(|| SpannedError::unknown(item.place, "protection", name, names))
     };
     items(node).iter().map(read).collect()
 }
 
-/// `None` for no limit.
-fn limit(node: &Node) -> Read<Option<SimDuration>> {
-    match node.text() {
-        Some("any") => Ok(None),
-        _ => duration(node).map(Some).map_err(|error| {
-            let advice = "write \"0\" to allow nothing, or \"any\" to set no limit";
-            // A hint about the notation is more specific.
-            if error.hint.is_some() { error } else { error.hint(advice) }
-        }),
-    }
-}
+/// A limit of `None` is no limit.
+type Limit = Option<SimDuration>;
 
-/// `None` for no limit.
-fn first_copy(node: &Node) -> Read<Option<SimDuration>> {
-    // No bandwidth is enough for a limit of 0.
-    let time = limit(node).ok().filter(|time| *time != Some(SimDuration::ZERO));
-    let what = "a duration above 0 and up to ten years, such as \"90d\", or \"any\" for no limit";
-    time.ok_or_else(|| expected(node, what))
-}
-
-fn targets(application: Fields<'_>, top: Fields<'_>) -> Read<Targets> {
-    const MEASURES: [(Measure, &str); 2] = [(Measure::Rto, "rto"), (Measure::Rpo, "rpo")];
-    let by_class =
-        application.optional("targets", |node| Fields::new(node, "`targets`", keys::CLASSES))?;
-
+fn targets(own: Fields<'_>, estate: Fields<'_>) -> Read<Targets> {
+    let by_class = own.table(&application::TARGETS, &classes::TABLE)?;
     let mut targets = Targets::default();
-    for (measure, name) in MEASURES {
-        let general = application.required(name, "\"4h\", or \"any\" for no limit", limit)?;
-        let stated = |class: FailureClass| match by_class.and_then(|it| it.node.get(class.name())) {
-            None => Ok(None),
-            Some(node) if node.text() == Some("any") => Ok(Some(None)),
-            Some(node) if node.table().is_none() => {
-                Err(expected(node, "{ rto = \"4h\", rpo = \"1h\" }, or \"any\""))
-            }
-            Some(node) => Fields::new(node, "a target", keys::TARGET)?.optional(name, limit),
-        };
-        for class in ClassTargets::CLASSES {
-            let mut own = stated(*class)?;
+    for (measure, general_key, class_key) in [
+        (Measure::Rto, &application::RTO, &target::RTO),
+        (Measure::Rpo, &application::RPO, &target::RPO),
+    ] {
+        let general = own.get(general_key)?;
+        for &class in ClassTargets::CLASSES {
+            let mut stated = class_limit(by_class, class, class_key)?;
             // To its users, an isolated site is as absent as a lost one.
-            if *class == FailureClass::Partition {
-                own = own.or(stated(FailureClass::Site)?);
+            if class == FailureClass::Partition {
+                stated = stated.or(class_limit(by_class, FailureClass::Site, class_key)?);
             }
-            targets.set(Target::of(measure, *class), own.unwrap_or(general));
+            targets.set(Target::of(measure, class), stated.unwrap_or(general));
         }
     }
-    targets.set(Target::WRITE_LATENCY, application.optional("write_latency", limit)?.flatten());
-    let first_copy = top.optional("first_copy", first_copy)?;
-    targets.set(Target::FIRST_COPY, first_copy.unwrap_or(Some(FIRST_COPY)));
+
+    targets.set(Target::WRITE_LATENCY, own.optional(&application::WRITE_LATENCY)?.flatten());
+    targets.set(Target::FIRST_COPY, estate.get(&top::FIRST_COPY)?);
     Ok(targets)
+}
+
+/// The limit that `targets` states for one class, if it states any.
+fn class_limit(by_class: Fields<'_>, class: FailureClass, key: &Key<Limit>) -> Read<Option<Limit>> {
+    match by_class.node.get(class.name()) {
+        None => Ok(None),
+        Some(node) if node.text() == Some("any") => Ok(Some(None)),
+        Some(node) if node.table().is_none() => {
+            Err(expected(node, "{ rto = \"4h\", rpo = \"1h\" }, or \"any\""))
+        }
+        Some(node) => Fields::new(node, &target::TABLE)?.optional(key),
+    }
 }

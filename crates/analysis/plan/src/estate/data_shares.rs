@@ -1,18 +1,19 @@
 //! How an application's data is divided among its systems.
 
-use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::syntax::tree::Node;
 
-use super::fields::{Fields, Read, quantity};
-use super::{keys, units};
+use super::keys::{application, data_in};
+use super::table::{Fields, Key, Unparsed};
+use super::units;
+use super::values::{Read, quantity};
 use crate::design::{System, Systems};
 
 /// The systems that store data, the costliest to protect first.
-const STORES: [(System, &str); 4] = [
-    (System::Kudu, "kudu"),
-    (System::Hbase, "hbase"),
-    (System::Hdfs, "hdfs"),
-    (System::Kafka, "kafka"),
+const STORES: [(System, &Key<Unparsed>); 4] = [
+    (System::Kudu, &data_in::KUDU),
+    (System::Hbase, &data_in::HBASE),
+    (System::Hdfs, &data_in::HDFS),
+    (System::Kafka, &data_in::KAFKA),
 ];
 /// Sizes such as 33.3 TB of 100 TB are meant to add up.
 const TOLERANCE: f64 = 0.005;
@@ -29,30 +30,32 @@ pub(crate) struct DataShares {
 
 impl DataShares {
     /// What `data_in` leaves goes to the costliest system that it does not name.
-    pub(super) fn read(node: Option<&Node>, systems: Systems, data_tb: f64) -> Read<DataShares> {
-        let table = node.map(|node| Fields::new(node, "`data_in`", keys::DATA_IN)).transpose()?;
+    pub(super) fn read(own: Fields<'_>, systems: Systems, data_tb: f64) -> Read<DataShares> {
+        let table = own.table(&application::DATA_IN, &data_in::TABLE)?;
         let mut shares = [None; STORES.len()];
-        for ((system, name), share) in STORES.into_iter().zip(&mut shares) {
-            let read = |node: &Node| match systems.has(system) {
-                true => stated_share(node, data_tb),
-                false => Err(SpannedError::at(node.place, format!("it does not use {name}"))
-                    .hint("add that to its `uses`, or remove it here")),
-            };
-            *share = table.map(|table| table.optional(name, read)).transpose()?.flatten();
+        for ((system, key), share) in STORES.into_iter().zip(&mut shares) {
+            let Some(node) = table.node_of(key) else { continue };
+            if !systems.has(system) {
+                let error = table.error(key, format!("it does not use {}", key.field.name));
+                return Err(error.hint("add that to its `uses`, or remove it here"));
+            }
+            *share = Some(stated_share(node, data_tb)?);
         }
 
+        let are_stated = own.node_of(&application::DATA_IN).is_some();
         let rest = 1.0 - shares.iter().flatten().sum::<f64>();
-        let is_open = |at: &usize| shares[*at].is_none() && systems.has(STORES[*at].0);
-        let open = (0..STORES.len()).find(is_open);
-        if let Some(node) = node.filter(|_| rest < -TOLERANCE || TOLERANCE < rest && open.is_none())
-        {
+        let mut stores = STORES.iter().zip(&mut shares);
+        let open = stores.find(|((system, _), share)| share.is_none() && systems.has(*system));
+        if are_stated && (rest < -TOLERANCE || TOLERANCE < rest && open.is_none()) {
             let message = format!("these add up to {:.0}% of its `data`", 100.0 * (1.0 - rest));
-            return Err(SpannedError::at(node.place, message).hint("make them add up to 100%"));
+            return Err(own.error(&application::DATA_IN, message).hint("make them add up to 100%"));
         }
-        open.into_iter().for_each(|at| shares[at] = Some(rest.max(0.0)));
+        if let Some((_, share)) = open {
+            *share = Some(rest.max(0.0));
+        }
 
         let [kudu, hbase, _, kafka] = shares.map(|share| share.unwrap_or(0.0));
-        Ok(DataShares { kudu, hbase, kafka, are_stated: node.is_some() })
+        Ok(DataShares { kudu, hbase, kafka, are_stated })
     }
 }
 

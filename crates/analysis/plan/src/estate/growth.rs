@@ -3,10 +3,11 @@
 use hadr_core::engine::random::floats::{log, pow};
 use hadr_core::engine::time::SimDuration;
 use hadr_recovery::volumes::seconds;
-use hadr_scenario::syntax::diagnostic::SpannedError;
 
-use super::fields::{Fields, Read, duration, quantity};
-use super::{Estate, units};
+use super::Estate;
+use super::keys::top;
+use super::table::Fields;
+use super::values::Read;
 use crate::arithmetic::from_seconds;
 
 const YEAR_S: f64 = 365.0 * 86_400.0;
@@ -21,23 +22,20 @@ pub(crate) struct Growth {
 }
 
 impl Growth {
-    pub(super) fn read(top: Fields<'_>) -> Read<Growth> {
-        let what = "a percentage a year from 0 to 1000, such as \"30%\"";
-        let rate = |node| quantity(node, units::percentage, 0.0..=10.0, what);
-        let per_year = top.optional("growth", rate)?;
-        let horizon = top.optional("horizon", |node| {
-            let Some(per_year) = per_year else {
-                let error = SpannedError::at(node.place, "a `horizon` needs the data's `growth`");
-                return Err(error.hint("add a line such as growth = \"30%\""));
-            };
-            let horizon = duration(node)?;
-            if FACTOR_MAX < (Growth { per_year, horizon }).factor() {
-                let message = format!("by then, the data would grow more than {FACTOR_MAX} times");
-                return Err(SpannedError::at(node.place, message).hint("choose a nearer horizon"));
-            }
-            Ok(horizon)
-        })?;
-        Ok(Growth { per_year: per_year.unwrap_or(0.0), horizon: horizon.unwrap_or_default() })
+    pub(super) fn read(estate: Fields<'_>) -> Read<Growth> {
+        let per_year = estate.optional(&top::GROWTH)?;
+        if per_year.is_none() && estate.node_of(&top::HORIZON).is_some() {
+            let error = estate.error(&top::HORIZON, "a `horizon` needs the data's `growth`");
+            return Err(error.hint("add a line such as growth = \"30%\""));
+        }
+
+        let horizon = estate.optional(&top::HORIZON)?.unwrap_or_default();
+        let growth = Growth { per_year: per_year.unwrap_or_default(), horizon };
+        if FACTOR_MAX < growth.factor() {
+            let message = format!("by then, the data would grow more than {FACTOR_MAX} times");
+            return Err(estate.error(&top::HORIZON, message).hint("choose a nearer horizon"));
+        }
+        Ok(growth)
     }
 
     /// The volumes at the horizon, as a multiple of today's.

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use hadr_scenario::syntax::diagnostic::{Sources, SpannedError};
 use hadr_scenario::syntax::tree::{Entry, Node};
 
-use super::fields::{self, Fields, Read, expected};
+use super::keys::top;
+use super::table::{Fields, refuse_option};
+use super::values::{self, Read, expected};
 
-const DEFAULT_DOMAIN: &str = "example.com";
 /// The limits of RFC 1035.
 const LABEL_BYTES_MAX: usize = 63;
 const NAME_BYTES_MAX: usize = 253;
@@ -37,13 +38,13 @@ impl HostNames {
         }
     }
 
-    pub(super) fn read(top: Fields<'_>, sources: &Sources) -> Read<HostNames> {
-        let domain = top.optional("domain", |node| dns_name(node, DOMAIN_BYTES_MAX))?;
-        let domain = domain.unwrap_or_else(|| DEFAULT_DOMAIN.to_owned());
-        let table = top.optional("hosts", |node| {
+    pub(super) fn read(estate: Fields<'_>, sources: &Sources) -> Read<HostNames> {
+        let domain = estate.get(&top::DOMAIN)?;
+        let table = estate.node_of(&top::HOSTS).map(|node| {
             let hint = "write [hosts], and below it lines such as lake-master1 = \"nn1\"";
             node.table().ok_or_else(|| expected(node, "a table").hint(hint))
-        })?;
+        });
+        let table = table.transpose()?;
 
         // In the order of the file, so that an error points at the second of two equal names.
         let mut entries = Vec::from_iter(table.into_iter().flatten());
@@ -66,8 +67,12 @@ impl HostNames {
     }
 }
 
+pub(super) fn domain(node: &Node) -> Read<String> {
+    dns_name(node, DOMAIN_BYTES_MAX)
+}
+
 fn check_placeholder(placeholder: &str, entry: &Entry) -> Read<()> {
-    fields::refuse_option(placeholder, entry, "[hosts]")?;
+    refuse_option(placeholder, entry, "[hosts]")?;
     // TOML reads a key with dots as nested tables.
     let has_dots = entry.node.table().is_some();
     if has_dots || label_fault(placeholder).is_some() || placeholder.contains(char::is_uppercase) {
@@ -94,7 +99,7 @@ fn label_fault(label: &str) -> Option<String> {
 
 /// In lower case, and without the dot of the root. It is safe in any command and file.
 fn dns_name(node: &Node, bytes_max: usize) -> Read<String> {
-    let text = fields::text(node)?;
+    let text = values::text(node)?;
     let name = text.strip_suffix('.').unwrap_or(text).to_ascii_lowercase();
     let refused = |cause: String, hint: &str| {
         Err(SpannedError::at(node.place, format!("this is not a DNS name: {cause}")).hint(hint))
@@ -108,7 +113,7 @@ fn dns_name(node: &Node, bytes_max: usize) -> Read<String> {
     if bytes_max < name.len() {
         return refused(format!("it is longer than {bytes_max} characters"), "shorten it");
     }
-    if name.rsplit('.').next().is_some_and(|last| last.bytes().all(|it| it.is_ascii_digit())) {
+    if name.rsplit('.').next().is_some_and(|last| last.bytes().all(|byte| byte.is_ascii_digit())) {
         let cause = "it ends in a number, as an IP address does".to_owned();
         return refused(cause, "use the name that resolves to the address");
     }

@@ -4,8 +4,10 @@ use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::syntax::tree::Node;
 use serde::Serialize;
 
-use super::fields::{self, Fields, Read, expected, items};
-use super::{Application, keys};
+use super::Application;
+use super::keys::{application, location};
+use super::table::Fields;
+use super::values::{self, Read, expected, items};
 use crate::design::{System, Systems};
 
 /// Leaves room for the prefixes of copies within the 249 characters of a Kafka topic.
@@ -49,20 +51,23 @@ impl Location {
 
     /// Replaces the parts that the table `node` gives.
     fn read(self, node: &Node, systems: Systems) -> Read<Location> {
-        let table = Fields::new(node, "`location`", keys::LOCATION)?;
-        for name in keys::LOCATION.iter().map(|key| key.name) {
-            if let Some(part) = node.get(name).filter(|_| systems.names().all(|it| it != name)) {
+        let table = Fields::new(node, &location::TABLE)?;
+        for name in location::TABLE.fields.iter().map(|field| field.name) {
+            if let Some(part) = node.get(name)
+                && systems.names().all(|used| used != name)
+            {
                 let message = format!("the application does not use {name}");
                 return Err(SpannedError::at(part.place, message).hint("add it to `uses`"));
             }
         }
+
         Ok(Location {
-            hdfs: table.optional("hdfs", folder)?.unwrap_or(self.hdfs),
-            hbase: table.optional("hbase", namespace)?.unwrap_or(self.hbase),
-            kafka: table.optional("kafka", topics)?.unwrap_or(self.kafka),
-            kudu: table.optional("kudu", identifier)?.unwrap_or(self.kudu),
+            hdfs: table.optional(&location::HDFS)?.unwrap_or(self.hdfs),
+            hbase: table.optional(&location::HBASE)?.unwrap_or(self.hbase),
+            kafka: table.optional(&location::KAFKA)?.unwrap_or(self.kafka),
+            kudu: table.optional(&location::KUDU)?.unwrap_or(self.kudu),
             is_given: true,
-            has_default_topics: node.get("kafka").is_none(),
+            has_default_topics: table.node_of(&location::KAFKA).is_none(),
         })
     }
 
@@ -114,11 +119,11 @@ fn is_word(name: &str, marks: &str) -> bool {
 }
 
 fn short_text(node: &Node) -> Read<&str> {
-    let text = Some(fields::text(node)?).filter(|text| text.len() <= BYTES_MAX);
+    let text = Some(values::text(node)?).filter(|text| text.len() <= BYTES_MAX);
     text.ok_or_else(|| expected(node, &format!("at most {BYTES_MAX} characters")))
 }
 
-fn folder(node: &Node) -> Read<String> {
+pub(super) fn folder(node: &Node) -> Read<String> {
     let path = short_text(node)?.trim_end_matches('/');
     if !path.strip_prefix('/').is_some_and(|it| it.split('/').all(|name| is_word(name, ".-"))) {
         let hint =
@@ -132,12 +137,12 @@ fn folder(node: &Node) -> Read<String> {
     Ok(path.to_owned())
 }
 
-fn identifier(node: &Node) -> Read<String> {
+pub(super) fn identifier(node: &Node) -> Read<String> {
     let name = Some(short_text(node)?).filter(|name| is_word(name, "")).map(str::to_owned);
     name.ok_or_else(|| expected(node, "a name of ASCII letters, digits and `_`, such as \"sales\""))
 }
 
-fn namespace(node: &Node) -> Read<String> {
+pub(super) fn namespace(node: &Node) -> Read<String> {
     let name = Some(identifier(node)?).filter(|name| name != "hbase");
     name.ok_or_else(|| {
         let error = SpannedError::at(node.place, "this namespace has HBase's own tables");
@@ -145,7 +150,7 @@ fn namespace(node: &Node) -> Read<String> {
     })
 }
 
-fn topics(node: &Node) -> Read<Vec<String>> {
+pub(super) fn topics(node: &Node) -> Read<Vec<String>> {
     const WHAT: &str = "a topic such as \"orders\", or a start of names such as \"orders-*\"";
     let topic = |item: &Node| {
         let text = short_text(item)?;
@@ -167,8 +172,8 @@ fn topics(node: &Node) -> Read<Vec<String>> {
 }
 
 /// Gives each application its location. `tables` has their entries, in the same order.
-pub(super) fn assign(applications: &mut [Application], tables: &[Node]) -> Read<()> {
-    let given = |at: usize| tables[at].get("location");
+pub(super) fn assign(applications: &mut [Application], tables: &[Fields<'_>]) -> Read<()> {
+    let given = |at: usize| tables[at].node_of(&application::LOCATION);
     for at in 0..applications.len() {
         let Application { cluster, systems, .. } = applications[at];
         let is_on_brokers =

@@ -4,23 +4,23 @@ mod applications;
 mod data_shares;
 mod earlier;
 mod existing;
-mod fields;
 mod format;
 mod growth;
 mod hosts;
 mod keys;
 mod location;
 pub mod names;
-pub mod notation;
+mod options;
 mod reader;
-mod schema;
 mod sites;
+mod table;
 mod targets;
 #[cfg(test)]
 mod tests;
 mod today;
 mod tools;
 pub mod units;
+mod values;
 
 use std::collections::BTreeMap;
 
@@ -32,16 +32,18 @@ pub use self::existing::{ExistingCluster, ExistingHost, OwnSetting, is_safe_name
 pub use self::format::{is_estate, other_format_error};
 pub(crate) use self::growth::Growth;
 pub use self::hosts::{GivenName, HostNames};
+pub use self::keys::{schema, with_defaults};
 pub use self::location::Location;
 use self::names::ClusterName;
+pub use self::options::Assumptions;
+pub(crate) use self::options::{Options, default_first_copy};
 pub use self::reader::{EstateFile, NamedFiles, Reference};
-pub use self::schema::{schema, with_defaults};
 pub use self::targets::{Measure, Target};
 pub(crate) use self::targets::{Targets, ladder};
 pub(crate) use self::today::{ExistingBackup, Today};
 pub(crate) use self::tools::Tools;
-use crate::design::{Operators, REGION_KM, Setting, Systems};
-use crate::{DesignKind, Protection};
+use crate::Protection;
+use crate::design::{REGION_KM, Setting, Systems};
 
 const LISTED_SITES_MAX: usize = 6;
 /// A design may assume a near site and a far one.
@@ -94,35 +96,6 @@ impl Configuration {
         let mut own = self.settings.iter().chain(&self.left_out);
         own.any(|setting| setting.key == key && setting.value != value)
     }
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct Options {
-    /// Whether the file says what runs today. Otherwise production itself is yet to be built.
-    pub(crate) describes_today: bool,
-    pub(crate) allows_divergence: bool,
-    /// Those that the user has.
-    pub(crate) tools: Tools,
-    /// The peak rate of writes, as a multiple of the mean.
-    pub(crate) peak_factor: f64,
-    /// The share of its line rate that a link delivers.
-    pub(crate) link_efficiency: f64,
-    /// The share of a link, and of the RTO target of a bulk transfer, that must stay unused.
-    pub(crate) margin: f64,
-    pub(crate) growth: Growth,
-    /// The only design that is searched.
-    pub(crate) design: Option<DesignKind>,
-    /// `None` if the first copy must go over the link.
-    pub(crate) shipping_per_tb: Option<f64>,
-    pub(crate) witness_km: u64,
-    /// The farthest that a cluster may be stretched.
-    pub(crate) synchronous_km: u64,
-    /// As a share of the price of object storage.
-    pub(crate) immutability_surcharge: f64,
-    pub(crate) detect_corruption: SimDuration,
-    /// The time to get them after ransomware, if that is not the time to provision new ones.
-    pub(crate) clean_servers: Option<SimDuration>,
-    pub(crate) operators: Operators,
 }
 
 #[derive(Clone, Debug)]

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use hadr_core::engine::digest::hash;
 use hadr_scenario::syntax::tree::Node;
 
-use super::fields::{self, Read, expected};
+use super::values::{self, Read, expected};
 
 /// Leaves room for suffixes such as `-50-standby-50-gateway1000-bmc` within the 63 bytes of a DNS
 /// label.
@@ -89,7 +89,7 @@ pub(super) fn unreserved(id: String) -> String {
 
 /// Reads an ID. Commands show its hyphens as `_`, so both are accepted.
 pub(super) fn id(node: &Node) -> Read<String> {
-    let id = fields::text(node)?.replace('_', "-");
+    let id = values::text(node)?.replace('_', "-");
     let is_word = |word: &str| {
         !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
     };

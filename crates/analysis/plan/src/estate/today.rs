@@ -4,12 +4,12 @@ use hadr_core::engine::time::SimDuration;
 use hadr_scenario::syntax::diagnostic::SpannedError;
 use hadr_scenario::syntax::tree::Node;
 
-use super::fields::{self, Fields, Read, duration, expected, flag, items};
-use super::{Site, keys};
+use super::Site;
+use super::keys::{backup, standby, today};
+use super::table::{Fields, Key, Unparsed};
+use super::values::{self, Read, items};
 use crate::Protection;
 use crate::design::{System, Systems};
-
-const INTERVAL_MIN: SimDuration = SimDuration::from_secs(60);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Today {
@@ -47,7 +47,7 @@ impl Today {
     }
 
     pub(crate) fn backup_at(&self, site: usize) -> Option<ExistingBackup> {
-        [self.local_backup, self.remote_backup].into_iter().flatten().find(|it| it.site == site)
+        [self.local_backup, self.remote_backup].into_iter().flatten().find(|own| own.site == site)
     }
 
     pub(super) fn read(
@@ -56,11 +56,11 @@ impl Today {
         systems: Systems,
         protections: &[Protection],
     ) -> Read<Today> {
-        let table = Fields::new(node, "`today`", keys::TODAY)?;
-        let standby = table.optional("standby", |node| standby(node, sites, systems))?;
-        let mut today = Today { standby, ..Today::default() };
-        for item in table.node.get("backup").map_or(&[][..], items) {
-            let backup = backup(item, sites)?;
+        let table = Fields::new(node, &today::TABLE)?;
+        let standby = table.node_of(&today::STANDBY).map(|node| read_standby(node, sites, systems));
+        let mut today = Today { standby: standby.transpose()?, ..Today::default() };
+        for item in table.node_of(&today::BACKUP).map_or(&[][..], items) {
+            let backup = read_backup(item, sites)?;
             let (slot, place) = match backup.site {
                 0 => (&mut today.local_backup, "in"),
                 _ => (&mut today.remote_backup, "outside"),
@@ -87,51 +87,46 @@ impl Today {
     }
 }
 
-fn site(table: Fields<'_>, sites: &[Site]) -> Read<usize> {
+fn site(table: Fields<'_>, key: &Key<Unparsed>, sites: &[Site]) -> Read<usize> {
     let names = sites.iter().map(|site| site.name.as_str());
-    table.required("site", "\"the site's name\"", |node| fields::position(node, "site", names))
+    values::position(table.required_node(key)?, "site", names)
 }
 
-fn interval(node: &Node) -> Read<SimDuration> {
-    let is_whole = |time: &SimDuration| time.as_nanos().is_multiple_of(1_000_000_000);
-    let valid = Some(duration(node)?).filter(|time| INTERVAL_MIN <= *time && is_whole(time));
-    valid.ok_or_else(|| expected(node, "an interval of whole seconds, and at least 1 min"))
-}
-
-fn standby(node: &Node, sites: &[Site], systems: Systems) -> Read<ExistingStandby> {
-    let table = Fields::new(node, "`today.standby`", keys::STANDBY)?;
-    let site = site(table, sites)?;
+fn read_standby(node: &Node, sites: &[Site], systems: Systems) -> Read<ExistingStandby> {
+    let table = Fields::new(node, &standby::TABLE)?;
+    let site = site(table, &standby::SITE, sites)?;
     if site == 0 {
         let error = SpannedError::at(node.place, "a standby cannot be in the production site");
         return Err(error.hint("name another site, or remove it"));
     }
 
-    let interval = match (systems.has(System::Hdfs), node.get("interval")) {
-        (true, Some(own)) => Some(interval(own)?),
-        (false, None) => None,
-        (true, None) => {
-            let message = "`today.standby` has no `interval`, but DistCp copies files periodically";
-            return Err(SpannedError::at(node.place, message).hint("add interval = \"1 h\""));
+    let refused = |message, hint| Err(table.error(&standby::INTERVAL, message).hint(hint));
+    match (systems.has(System::Hdfs), table.node_of(&standby::INTERVAL)) {
+        (true, None) => refused(
+            "`today.standby` has no `interval`, but DistCp copies files periodically",
+            "add interval = \"1 h\"",
+        ),
+        (false, Some(_)) => refused(
+            "Kafka and HBase replicate continuously, so this standby has no interval",
+            "remove `interval`",
+        ),
+        (true, Some(_)) | (false, None) => {
+            Ok(ExistingStandby { site, interval: table.optional(&standby::INTERVAL)? })
         }
-        (false, Some(own)) => {
-            let message = "Kafka and HBase replicate continuously, so this standby has no interval";
-            return Err(SpannedError::at(own.place, message).hint("remove `interval`"));
-        }
-    };
-    Ok(ExistingStandby { site, interval })
+    }
 }
 
-fn backup(node: &Node, sites: &[Site]) -> Read<ExistingBackup> {
-    let table = Fields::new(node, "`today.backup`", keys::BACKUP)?;
-    let site = site(table, sites)?;
-    let interval = table.required("interval", "\"24 h\"", interval)?;
-    let retention = table.required("retention", "\"14 d\"", |node| match duration(node)? {
-        retention if retention < interval => {
-            let message = "each backup would be deleted before the next one is made";
-            Err(SpannedError::at(node.place, message).hint("make `retention` exceed `interval`"))
-        }
-        retention => Ok(retention),
-    })?;
-    let is_immutable = table.optional("immutable", flag)?.unwrap_or(false);
+fn read_backup(node: &Node, sites: &[Site]) -> Read<ExistingBackup> {
+    let table = Fields::new(node, &backup::TABLE)?;
+    let site = site(table, &backup::SITE, sites)?;
+    let interval = table.get(&backup::INTERVAL)?;
+    let retention = table.get(&backup::RETENTION)?;
+    if retention < interval {
+        let message = "each backup would be deleted before the next one is made";
+        let error = table.error(&backup::RETENTION, message);
+        return Err(error.hint("make `retention` exceed `interval`"));
+    }
+
+    let is_immutable = table.optional(&backup::IMMUTABLE)?.unwrap_or(false);
     Ok(ExistingBackup { site, interval, retention, is_immutable })
 }

@@ -1,20 +1,6 @@
-//! Parses quantities as people type them, such as `2.5 PB`, `1,000 km` or `1h 30 min`.
+//! Parses quantities as people type them, such as `2.5 PB`, `1,000 km` or `10 Gbit/s`.
 
-use hadr_core::engine::time::SimDuration;
-
-/// Splits off a leading number. Commas count only between groups of three digits, because `1,5`
-/// is a decimal in many countries.
-fn split_number(text: &str) -> Option<(&str, String)> {
-    let text = text.trim();
-    let end = text.find(|c: char| !c.is_ascii_digit() && !".,_+".contains(c)).unwrap_or(text.len());
-    let (number, rest) = text.split_at(end);
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    let is_grouped = whole.split(',').skip(1).all(|group| group.len() == 3)
-        && !whole.starts_with(',')
-        && !whole.starts_with("0,")
-        && !fraction.contains(',');
-    is_grouped.then(|| (rest.trim_start(), number.replace([',', '_'], "")))
-}
+use hadr_scenario::syntax::notation::split_number;
 
 /// A number times a power of ten, without the rounding error of a multiplication.
 fn scaled(number: &str, power: i32) -> Option<f64> {
@@ -64,41 +50,10 @@ pub(super) fn percentage(text: &str) -> Option<f64> {
     split_number(text).filter(|(unit, _)| *unit == "%").and_then(|(_, number)| scaled(&number, -2))
 }
 
-/// A sum of terms, each with a unit. Zero needs none. A month is 30 days.
-pub(super) fn duration(text: &str) -> Option<SimDuration> {
-    const DAY_S: f64 = 86_400.0;
-    if ["0", "zero"].contains(&text.trim()) {
-        return Some(SimDuration::ZERO);
-    }
-
-    let (mut rest, mut seconds) = (text, 0.0);
-    loop {
-        let (tail, number) = split_number(rest)?;
-        let end = tail.find(|c: char| !c.is_alphabetic()).unwrap_or(tail.len());
-        // A capital M could mean months.
-        let unit = Some(&tail[..end]).filter(|unit| *unit != "M")?.to_lowercase();
-        seconds += scaled(&number, 0)?
-            * match &*unit {
-                "us" | "µs" | "microsecond" | "microseconds" => 1e-6,
-                "ms" | "msec" | "millisecond" | "milliseconds" => 1e-3,
-                "s" | "sec" | "secs" | "second" | "seconds" => 1.0,
-                "m" | "min" | "mins" | "minute" | "minutes" => 60.0,
-                "h" | "hr" | "hrs" | "hour" | "hours" => 3_600.0,
-                "d" | "day" | "days" => DAY_S,
-                "w" | "wk" | "week" | "weeks" => 7.0 * DAY_S,
-                "mo" | "month" | "months" => 30.0 * DAY_S,
-                "y" | "yr" | "year" | "years" => 365.0 * DAY_S,
-                _ => return None,
-            };
-        rest = tail[end..].trim();
-        if rest.is_empty() {
-            return Some(crate::arithmetic::from_seconds(seconds));
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use hadr_scenario::syntax::notation::refusal_cause;
+
     use super::*;
 
     #[test]
@@ -109,9 +64,6 @@ mod tests {
         let rates = ["10 Gbit/s", "10Gbps", "10 Gb/s", "10GbE", "1.25 GB/s", "10,000 Mbit/s"];
         assert_eq!(rates.map(rate_gbit_s), [Some(10.0); 6]);
         assert_eq!(["500 MB/S", "500 MBps", "4 GBit/S"].map(rate_gbit_s), [Some(4.0); 3]);
-        let durations = ["90m", "90 min", "1.5 hours", "1h30m", "1 h 30 minutes"];
-        assert_eq!(durations.map(duration), [Some(SimDuration::from_secs(5_400)); 5]);
-        assert_eq!(duration("2 months"), duration("60d"));
         assert_eq!(distance_km("1,000 km"), Some(1_000.0));
         assert_eq!(percentage("50 %"), Some(0.5));
     }
@@ -119,8 +71,23 @@ mod tests {
     #[test]
     fn rejects_ambiguous_quantities() {
         assert_eq!(["40", "1,5 TB", "0,500 TB", "-1TB", "TB", "1 tons"].map(size_tb), [None; 6]);
-        assert_eq!(["30", "2M", "1h30", "", "1 h ago"].map(duration), [None; 5]);
         assert_eq!(["10", "10 GB", "10 G"].map(rate_gbit_s), [None; 3]);
         assert_eq!(distance_km("30m"), None);
+    }
+
+    #[test]
+    fn refusal_names_the_mark_or_the_unit() {
+        let cause = |text| refusal_cause(text, |text| size_tb(text).is_some());
+        for (text, expected) in [
+            ("2,5 PB", "decimals follow a point, not a comma: write 2.5"),
+            ("0,500 TB", "decimals follow a point, not a comma: write 0.5"),
+            ("1.234,567 TB", "decimals follow a point, not a comma: write 1234.5670"),
+            ("1.200.000 GB", "only commas may separate thousands: write 1200000"),
+            ("1\u{a0}200 TB", "only commas may separate thousands: write 1200"),
+            ("1,200 tons", "\"tons\" is not such a unit"),
+        ] {
+            assert_eq!(cause(text).as_deref(), Some(expected));
+        }
+        assert_eq!(["40", "many", "900 PB"].map(cause), [None, None, None]);
     }
 }

@@ -4,7 +4,6 @@
 
 use std::collections::BTreeSet;
 
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::{Direction, Group, Kind, Reach};
 use serde::de::Error;
@@ -12,6 +11,7 @@ use serde::{Deserialize, Deserializer};
 
 use crate::model::{ProcessSpec, Scenario};
 use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::duration;
 use crate::syntax::spelling::read_assumptions;
 
 /// The default hazards, as TOML.
@@ -65,7 +65,7 @@ enum HazardKind {
 }
 
 fn span<'de, D: Deserializer<'de>, const DAYS_MAX: u64>(from: D) -> Result<SimDuration, D::Error> {
-    let span = parse_duration(&String::deserialize(from)?, None).map_err(Error::custom)?;
+    let span = duration::parse(&String::deserialize(from)?).map_err(Error::custom)?;
     let allowed = SimDuration::from_secs(1)..=SimDuration::from_secs(DAYS_MAX * 86_400);
     let out_of_range = || Error::custom(format!("expected 1s to {DAYS_MAX}d"));
     allowed.contains(&span).then_some(span).ok_or_else(out_of_range)

@@ -1,11 +1,11 @@
 //! Reads a prices file. `prices.toml` holds the defaults and explains each field.
 
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::time::SimDuration;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
 use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::duration;
 use crate::syntax::spelling::read_assumptions;
 
 /// The default prices, as TOML.
@@ -202,7 +202,7 @@ fn optional_percent<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D
 }
 
 fn duration<'de, D: Deserializer<'de>>(from: D) -> Result<SimDuration, D::Error> {
-    let value = String::deserialize(from).ok().and_then(|text| parse_duration(&text, None).ok());
+    let value = String::deserialize(from).ok().and_then(|text| duration::parse(&text).ok());
     value.ok_or_else(|| Error::custom("expected a duration with a unit, such as \"4h\""))
 }
 

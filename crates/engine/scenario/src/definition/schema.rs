@@ -1,7 +1,7 @@
-//! Generates a JSON Schema (draft 2020-12) of the scenario format, for tools such as Taplo and VS
-//! Code.
+//! Generates the JSON Schemas of scenarios and estates, for tools such as Taplo and VS Code.
 
 use hadr_core::engine::config::{Key, Suffix};
+use hadr_core::model::Registry;
 use serde_json::{Map, Value, json};
 
 use super::format::ROOT;
@@ -10,67 +10,96 @@ use crate::vocabulary::{Section, Vocabulary};
 
 /// The schema of scenario files, sorted and indented.
 pub fn schema(vocabulary: &Vocabulary) -> String {
-    let mut root = table(ROOT, vocabulary);
+    let mut root = Writer { vocabulary, has_titles: true }.table(ROOT);
     let sections = vocabulary.sections.iter().map(|part| (part.name.to_string(), section(part)));
     root["properties"]["config"]["properties"] = Value::Object(sections.collect());
     root["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     root["title"] = json!("hadr scenario");
-    let text = serde_json::to_string_pretty(&root).expect("a tree of plain values");
-    format!("{text}\n")
+    format!("{root:#}\n")
 }
 
-fn table(fields: &[Field], vocabulary: &Vocabulary) -> Value {
-    let property = |field: &Field| {
-        let mut shape = shape(&field.shape, vocabulary);
-        shape["description"] = json!(field.meaning);
-        (field.name.to_string(), shape)
-    };
-    let properties: Map<String, Value> = fields.iter().map(property).collect();
-    let required: Vec<&str> =
-        fields.iter().filter(|field| field.required).map(|field| field.name).collect();
-    json!({
-        "type": "object",
-        "properties": properties,
-        "required": required,
-        "additionalProperties": false,
-    })
+/// The schema of a file that has these top-level fields, and uses no registered names.
+pub fn schema_of_fields(title: &str, fields: &[Field]) -> String {
+    let vocabulary = &Vocabulary::of(&Registry::empty());
+    let mut root = Writer { vocabulary, has_titles: false }.table(fields);
+    root["$schema"] = json!("http://json-schema.org/draft-07/schema#");
+    root["title"] = json!(title);
+    format!("{root:#}\n")
 }
 
-fn shape(shape: &Shape, vocabulary: &Vocabulary) -> Value {
-    match shape {
-        Shape::Text(what) => json!({ "type": "string", "title": what }),
-        Shape::OneOf(known) => json!({ "type": "string", "enum": known }),
-        Shape::Name(names) => json!({ "type": "string", "enum": names.of(vocabulary) }),
-        Shape::Span => json!({ "type": "string", "pattern": DURATION_PATTERN }),
-        Shape::SignedSpan => {
-            json!({ "type": "string", "pattern": DURATION_PATTERN.replace('^', "^-?") })
+struct Writer<'a> {
+    vocabulary: &'a Vocabulary,
+    /// Whether free texts, amounts and a map's keys say what they expect.
+    has_titles: bool,
+}
+
+impl Writer<'_> {
+    fn table(&self, fields: &[Field]) -> Value {
+        let properties = fields.iter().map(|field| (field.name.to_string(), self.property(field)));
+        let required = fields.iter().filter(|field| field.required).map(|field| field.name);
+        json!({
+            "type": "object",
+            "properties": Map::from_iter(properties),
+            "required": Vec::from_iter(required),
+            "additionalProperties": false,
+        })
+    }
+
+    fn property(&self, field: &Field) -> Value {
+        let mut property = self.shape(&field.shape);
+        property["description"] = json!(field.meaning);
+        if let Some(default) = field.default {
+            property["default"] = serde_json::from_str(default).expect("a default is valid JSON");
         }
-        Shape::Count => json!({ "type": "integer", "minimum": 0 }),
-        Shape::Flag => json!({ "type": "boolean" }),
-        Shape::Scalar => json!({ "type": KEY_TYPES }),
-        Shape::Amount(what) => json!({ "type": ["string", "number"], "title": what }),
-        Shape::List(inner) => json!({ "type": "array", "items": self::shape(inner, vocabulary) }),
-        Shape::Table(fields) => table(fields, vocabulary),
-        Shape::Map(keys, inner) => {
-            let names = match keys {
-                Keys::Any(what) => json!({ "title": what }),
-                Keys::Of(names) => json!({ "enum": names.of(vocabulary) }),
-            };
-            let inner = self::shape(inner, vocabulary);
-            json!({ "type": "object", "propertyNames": names, "additionalProperties": inner })
+        property
+    }
+
+    fn shape(&self, shape: &Shape) -> Value {
+        match shape {
+            Shape::Text(what) => self.titled(json!({ "type": "string" }), what),
+            Shape::Amount(what) => self.titled(json!({ "type": ["string", "number"] }), what),
+            Shape::OneOf(known) => json!({ "type": "string", "enum": known }),
+            Shape::Exactly(text) => json!({ "const": text }),
+            Shape::Name(names) => json!({ "type": "string", "enum": names.of(self.vocabulary) }),
+            Shape::Span => json!({ "type": "string", "pattern": DURATION_PATTERN }),
+            Shape::SignedSpan => {
+                json!({ "type": "string", "pattern": DURATION_PATTERN.replace('^', "^-?") })
+            }
+            Shape::Count => json!({ "type": "integer", "minimum": 0 }),
+            Shape::Flag => json!({ "type": "boolean" }),
+            Shape::Scalar => json!({ "type": KEY_TYPES }),
+            Shape::List(item) => json!({ "type": "array", "items": self.shape(item) }),
+            Shape::Table(fields) => self.table(fields),
+            Shape::Map(keys, value) => self.map(*keys, value),
+            Shape::Either(shapes) => {
+                json!({ "anyOf": Vec::from_iter(shapes.iter().map(|shape| self.shape(shape))) })
+            }
         }
-        Shape::Either(shapes) => {
-            let shapes: Vec<Value> =
-                shapes.iter().map(|shape| self::shape(shape, vocabulary)).collect();
-            json!({ "anyOf": shapes })
+    }
+
+    fn map(&self, keys: Keys, value: &Shape) -> Value {
+        let mut map = json!({ "type": "object" });
+        match keys {
+            Keys::Of(names) => map["propertyNames"] = json!({ "enum": names.of(self.vocabulary) }),
+            Keys::Any(what) if self.has_titles => map["propertyNames"] = json!({ "title": what }),
+            Keys::Any(_) => {}
         }
+        map["additionalProperties"] = self.shape(value);
+        map
+    }
+
+    fn titled(&self, mut schema: Value, title: &str) -> Value {
+        if self.has_titles {
+            schema["title"] = json!(title);
+        }
+        schema
     }
 }
 
 /// Includes `object` because TOML parses an unquoted dotted key as nested tables.
 const KEY_TYPES: [&str; 4] = ["string", "number", "boolean", "object"];
 
-/// The syntax that the duration parser accepts.
+/// The short spellings of a duration, which editors suggest. The reader also accepts longer ones.
 const DURATION_PATTERN: &str = "^[0-9]+(\\.[0-9]+)? *(ns|us|ms|s|m|min|h|d)$";
 
 fn section(section: &Section) -> Value {

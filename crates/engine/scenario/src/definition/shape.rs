@@ -2,12 +2,12 @@
 //!
 //! Validation, the JSON Schema and the reference documentation all use this description.
 
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::network::intercept::ANY_MESSAGE;
 use hadr_core::engine::time::SimDuration;
 
 use crate::backup::BackupSystem;
 use crate::syntax::diagnostic::{SpannedError, shortened};
+use crate::syntax::duration;
 use crate::syntax::tree::{Node, Value};
 use crate::vocabulary::Vocabulary;
 
@@ -21,6 +21,8 @@ pub enum Shape {
     Text(&'static str),
     /// One of the listed strings.
     OneOf(&'static [&'static str]),
+    /// This string, as an alternative to a value of another type.
+    Exactly(&'static str),
     /// A registered name.
     Name(Names),
     /// A duration with a unit, such as `60s`.
@@ -82,17 +84,20 @@ pub struct Field {
     pub name: &'static str,
     pub shape: Shape,
     pub required: bool,
+    /// The value that applies without the field, as a literal that is both TOML and JSON. `None`
+    /// if there is none, or if the field's reader decides it.
+    pub default: Option<&'static str>,
     /// A one-line description.
     pub meaning: &'static str,
 }
 
 impl Field {
     pub const fn optional(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
-        Field { name, shape, required: false, meaning }
+        Field { name, shape, required: false, default: None, meaning }
     }
 
     pub const fn required(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
-        Field { name, shape, required: true, meaning }
+        Field { name, shape, required: true, default: None, meaning }
     }
 }
 
@@ -140,6 +145,7 @@ impl Shape {
         match self {
             Shape::Text(what) | Shape::Amount(what) => (*what).to_string(),
             Shape::OneOf(choices) => format!("one of {}", choices.join(", ")),
+            Shape::Exactly(text) => format!("\"{text}\""),
             Shape::Name(Names::BackupSystem) => "the name of a system".to_string(),
             Shape::Name(Names::Note) => "an event".to_string(),
             Shape::Name(names) => format!("a {}", names.what()),
@@ -164,6 +170,7 @@ impl Shape {
                 Value::Text(_),
                 Shape::Text(_)
                 | Shape::OneOf(_)
+                | Shape::Exactly(_)
                 | Shape::Name(_)
                 | Shape::Span
                 | Shape::SignedSpan
@@ -182,6 +189,7 @@ impl Shape {
                 | Value::Table(_),
                 Shape::Text(_)
                 | Shape::OneOf(_)
+                | Shape::Exactly(_)
                 | Shape::Name(_)
                 | Shape::Span
                 | Shape::SignedSpan
@@ -211,6 +219,7 @@ impl Shape {
         }
         match self {
             Shape::OneOf(known) => one_of(node, known, "value"),
+            Shape::Exactly(text) => one_of(node, &[text], "value"),
             Shape::Name(names) => one_of(node, &names.of(vocabulary), names.what()),
             Shape::Span => span(node, node.text().unwrap_or_default()),
             Shape::SignedSpan => {
@@ -258,7 +267,7 @@ fn one_of(node: &Node, known: &[&str], what: &str) -> Result<(), SpannedError> {
 }
 
 fn span(node: &Node, text: &str) -> Result<(), SpannedError> {
-    match parse_duration(text, None) {
+    match duration::parse(text) {
         Ok(span) if span <= DURATION_MAX => Ok(()),
         Ok(_) => Err(SpannedError::at(node.place, "a duration must not exceed 100 years")),
         Err(reason) => Err(SpannedError::at(node.place, shortened(&reason))),

@@ -1,11 +1,11 @@
 //! Parses objectives and expectations, such as `rto_p99 < 60s`, `hdfs-meta-read.rto = 10s..13s` and
 //! `lost_acked = 0`.
 
-use hadr_core::engine::config::parse_duration;
 use hadr_migrate::aliases::standard_name;
 
 use crate::model::{Bound, Measure, Objective, Statistic};
 use crate::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use crate::syntax::duration;
 use crate::vocabulary::Vocabulary;
 
 /// The name of each measure, and whether it is a duration.
@@ -124,12 +124,11 @@ pub(crate) fn read_bound(
     let text = text.strip_prefix('=').unwrap_or(text).trim();
     let value = |text: &str| {
         let text = text.trim();
-        match (is_duration, text) {
-            (true, "0") => Ok(0),
-            (true, _) => parse_duration(text, None)
+        match is_duration {
+            true => duration::parse(text)
                 .map(|duration| duration.as_nanos())
                 .map_err(|error| SpannedError::at(place, shortened(&error))),
-            (false, _) => text.parse::<u64>().map_err(|_| {
+            false => text.parse::<u64>().map_err(|_| {
                 let message = format!("expected a whole number, found \"{}\"", shortened(text));
                 SpannedError::at(place, message)
             }),

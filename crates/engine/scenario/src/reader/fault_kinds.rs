@@ -1,6 +1,5 @@
 //! Reads a fault's kind and validates its kind-specific fields.
 
-use hadr_core::engine::config::parse_duration;
 use hadr_core::engine::network::impair::Impairment;
 use hadr_core::engine::network::intercept::MessageFault;
 use hadr_core::engine::time::SimDuration;
@@ -10,6 +9,7 @@ use super::fields::Fields;
 use super::plan::PlanReader;
 use super::settings::{find, invalid_value};
 use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::duration;
 use crate::syntax::tree::Node;
 
 /// Fields accepted by every kind of fault.
@@ -169,8 +169,7 @@ impl PlanReader<'_> {
             },
             "clock-jump" => {
                 let by = required("by", "by = \"-5s\"")?.text().unwrap_or_default();
-                let size =
-                    parse_duration(by.strip_prefix('-').unwrap_or(by), None).unwrap_or_default();
+                let size = duration::parse(by.strip_prefix('-').unwrap_or(by)).unwrap_or_default();
                 let by_ns = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX);
                 Kind::ClockJump { by_ns: if by.starts_with('-') { -by_ns } else { by_ns } }
             }
@@ -303,6 +302,5 @@ fn impairment<'a>(
 
 fn parse_delay(node: &Node) -> Result<SimDuration, SpannedError> {
     let text = node.text().unwrap_or_default();
-    parse_duration(text, None)
-        .map_err(|_| SpannedError::at(node.place, "a delay must not be negative"))
+    duration::parse(text).map_err(|_| SpannedError::at(node.place, "a delay must not be negative"))
 }

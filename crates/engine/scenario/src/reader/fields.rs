@@ -1,9 +1,10 @@
 //! Typed access to the fields of a validated table. Errors keep their source positions.
 
-use hadr_core::engine::config::{Millionths, Unit, Value as _, parse_bytes, parse_duration};
+use hadr_core::engine::config::{Millionths, Unit, Value as _, parse_bytes};
 use hadr_core::engine::time::SimDuration;
 
 use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::duration;
 use crate::syntax::tree::Node;
 
 /// A table that has been validated against the schema.
@@ -28,7 +29,7 @@ impl<'a> Fields<'a> {
     }
 
     pub(crate) fn duration(self, name: &str) -> Option<SimDuration> {
-        parse_duration(self.text(name)?, None).ok()
+        duration::parse(self.text(name)?).ok()
     }
 
     /// A count that must lie in a range.

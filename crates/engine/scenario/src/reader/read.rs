@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimDuration;
 use hadr_migrate::spelling::Spelling;
@@ -31,6 +30,7 @@ use crate::model::{
 };
 use crate::redact::Redactor;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError, shortened};
+use crate::syntax::duration;
 use crate::syntax::source::FileReader;
 use crate::syntax::spelling::respell;
 use crate::syntax::tree::{Node, Value};
@@ -316,7 +316,7 @@ fn read_rate(place: SourcePos, text: &str) -> Result<SimDuration, SpannedError> 
     } else {
         format!("1{per}")
     };
-    let per = parse_duration(&per, Some(Unit::Secs)).map_err(|_| error())?;
+    let per = duration::parse_or_seconds(&per).map_err(|_| error())?;
     let count: u64 = count.trim().parse().map_err(|_| error())?;
     let gap = per.as_nanos().checked_div(count).filter(|gap| *gap > 0).ok_or_else(error)?;
     Ok(SimDuration::from_nanos(gap))

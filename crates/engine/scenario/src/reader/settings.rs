@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use hadr_core::engine::config::{Key, Profile, Suffix, parse_bytes};
+use hadr_core::engine::config::{Key, Profile, Suffix, Unit, parse_bytes};
 use hadr_migrate::aliases::standard_name;
 
 use super::metastore_store;
@@ -14,6 +14,7 @@ use super::upstream_values::upstream_equivalent;
 use crate::model::{ConfigLayer, NAMED_ALONE_KEY, ProcessSpec, Settings};
 use crate::redact::mentions_secret;
 use crate::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
+use crate::syntax::duration;
 use crate::syntax::plain_text::printable;
 use crate::syntax::tree::{Entry, Node};
 use crate::vocabulary::Vocabulary;
@@ -171,10 +172,11 @@ impl Reader<'_> {
                 || *name != found.name && table.get(&found.name).is_some();
             let value = match self.check(found.key, &text) {
                 Ok(()) => Ok(text.clone()),
-                Err(reason) => {
-                    upstream_equivalent(family, found.key, &text, &self.vocabulary.facts)
-                        .ok_or(reason)
-                }
+                Err(reason) => own_duration(found.key, &text)
+                    .or_else(|| {
+                        upstream_equivalent(family, found.key, &text, &self.vocabulary.facts)
+                    })
+                    .ok_or(reason),
             };
             let rejected = match value {
                 Ok(_) if is_repeated => {
@@ -274,4 +276,12 @@ fn is_acl(text: &str) -> bool {
     };
     let text = text.trim();
     text.starts_with('@') || text.contains("ip:") || text.split_terminator(',').all(is_entry)
+}
+
+/// The value of one of hadr's own keys in Hadoop's spelling, which is all that a model reads.
+fn own_duration(key: &dyn Key, text: &str) -> Option<String> {
+    let is_own_duration =
+        key.name().starts_with("hadr.") && matches!(key.unit(), Unit::Millis | Unit::Secs);
+    let seconds = format!("{}s", duration::parse(text).ok().filter(|_| is_own_duration)?);
+    key.check(&seconds).is_ok().then_some(seconds)
 }

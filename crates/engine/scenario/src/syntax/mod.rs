@@ -2,8 +2,10 @@
 
 pub mod diagnostic;
 mod display;
+pub mod duration;
 pub mod json;
 mod layout;
+pub mod notation;
 pub mod overlay;
 pub mod overrides;
 pub mod plain_text;

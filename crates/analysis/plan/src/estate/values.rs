@@ -1,107 +1,25 @@
-//! Reads typed fields from the tables of an estate file, with the position of any mistake.
+//! Parses the values of an estate's fields, with the position of any mistake.
 
 use std::ops::RangeInclusive;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::syntax::diagnostic::SpannedError;
-use hadr_scenario::syntax::tree::{Entry, Node, Value};
+use hadr_scenario::syntax::duration::literal_value;
+use hadr_scenario::syntax::notation;
+use hadr_scenario::syntax::tree::{Node, Value};
 
-use super::keys::{self, Key};
-use super::{notation, units};
+use super::units;
+use crate::design::REGION_KM;
 
 pub(super) type Read<T> = Result<T, SpannedError>;
 
 const NAME_CHARS_MAX: usize = 40;
 const DURATION_MAX: SimDuration = SimDuration::from_secs(10 * 365 * 86_400);
-
-/// A table whose keys have been checked.
-#[derive(Clone, Copy)]
-pub(super) struct Fields<'a> {
-    pub(super) node: &'a Node,
-    what: &'a str,
-}
-
-impl<'a> Fields<'a> {
-    pub(super) fn new(node: &'a Node, what: &'a str, known: &[Key]) -> Read<Fields<'a>> {
-        let table = node.table().ok_or_else(|| expected(node, &format!("a table for {what}")))?;
-        let names = || known.iter().map(|key| key.name);
-        let Some((name, entry)) = table.iter().find(|(name, _)| names().all(|it| it != *name))
-        else {
-            return Ok(Fields { node, what });
-        };
-
-        refuse_option(name, entry, what)?;
-        Err(SpannedError::unknown(entry.place, &format!("field of {what}"), name, names()))
-    }
-
-    /// The field `name`, which must differ from those that are `taken`.
-    pub(super) fn unique_name<'b>(
-        self,
-        mut taken: impl Iterator<Item = &'b String>,
-    ) -> Read<String> {
-        self.required("name", "\"a name\"", |node| {
-            let name = name(node)?;
-            match taken.any(|other| *other == name) {
-                true => {
-                    Err(SpannedError::at(node.place, format!("the name {name:?} is used twice"))
-                        .hint("rename or remove one"))
-                }
-                false => Ok(name),
-            }
-        })
-    }
-
-    /// The error for an estate without any `[[name]]`.
-    pub(super) fn missing(self, name: &str) -> SpannedError {
-        SpannedError::at(self.node.place, format!("the estate has no [[{name}]]"))
-            .hint("`hadr init --estate` writes an example")
-    }
-
-    pub(super) fn optional<T>(
-        self,
-        name: &str,
-        read: impl FnOnce(&'a Node) -> Read<T>,
-    ) -> Read<Option<T>> {
-        self.node.get(name).map(read).transpose()
-    }
-
-    pub(super) fn required<T>(
-        self,
-        name: &str,
-        example: &str,
-        read: impl FnOnce(&'a Node) -> Read<T>,
-    ) -> Read<T> {
-        self.optional(name, read)?.ok_or_else(|| {
-            let message = format!("{} has no `{name}`", self.what);
-            SpannedError::at(self.node.place, message).hint(format!("add {name} = {example}"))
-        })
-    }
-
-    /// The entries of `[[name]]`.
-    pub(super) fn tables(self, name: &str, limit: usize) -> Read<&'a [Node]> {
-        let Some(node) = self.node.get(name) else { return Ok(&[]) };
-        let list = node.list().ok_or_else(|| {
-            expected(node, "a list of tables").hint(format!("write [[{name}]], with two brackets"))
-        })?;
-        match list.get(limit) {
-            Some(extra) => Err(SpannedError::at(
-                extra.place,
-                format!("the estate has {} {name}s; the limit is {limit}", list.len()),
-            )
-            .hint(format!("remove some, or merge similar {name}s"))),
-            None => Ok(list),
-        }
-    }
-}
-
-/// TOML adds a line at the end of a file to its last table, which `what` names.
-pub(super) fn refuse_option(name: &str, entry: &Entry, what: &str) -> Read<()> {
-    if keys::options().any(|option| option.name == name) {
-        let message = format!("`{name}` applies to the whole estate, but is in {what}");
-        return Err(SpannedError::at(entry.place, message).hint("move it above the first table"));
-    }
-    Ok(())
-}
+const INTERVAL_MIN: SimDuration = SimDuration::from_secs(60);
+/// A run waits this long for operators.
+const OPERATOR_TIME_MAX: SimDuration = SimDuration::from_secs(4 * 3_600);
+const SERVERS_MAX: u64 = 100_000;
+pub(super) const DATA_TB_MAX: f64 = 3e5;
 
 pub(super) fn expected(node: &Node, what: &str) -> SpannedError {
     SpannedError::at(node.place, format!("expected {what}"))
@@ -148,17 +66,69 @@ pub(super) fn items(node: &Node) -> &[Node] {
 }
 
 pub(super) fn duration(node: &Node) -> Read<SimDuration> {
-    let value = node.scalar().and_then(|text| units::duration(&text));
+    let value = node.scalar().and_then(|text| literal_value(&text));
     value.filter(|value| *value <= DURATION_MAX).ok_or_else(|| {
         let what = "a duration of up to ten years with its unit, such as \"30 min\" or \"4h\"";
-        refused(node, |text| units::duration(text).is_some(), what)
+        refused(node, |text| literal_value(text).is_some(), what)
     })
+}
+
+/// `None` for no limit.
+pub(super) fn limit(node: &Node) -> Read<Option<SimDuration>> {
+    match node.text() {
+        Some("any") => Ok(None),
+        _ => duration(node).map(Some).map_err(|error| {
+            let advice = "write \"0\" to allow nothing, or \"any\" to set no limit";
+            // A hint about the notation is more specific.
+            if error.hint.is_some() { error } else { error.hint(advice) }
+        }),
+    }
+}
+
+/// The limit on a transfer, for which no bandwidth is enough if it is 0. `None` for no limit.
+pub(super) fn positive_limit(node: &Node) -> Read<Option<SimDuration>> {
+    let time = limit(node).ok().filter(|time| *time != Some(SimDuration::ZERO));
+    let what = "a duration above 0 and up to ten years, such as \"90d\", or \"any\" for no limit";
+    time.ok_or_else(|| expected(node, what))
+}
+
+pub(super) fn interval(node: &Node) -> Read<SimDuration> {
+    match duration(node)? {
+        time if INTERVAL_MIN <= time && time.as_nanos().is_multiple_of(1_000_000_000) => Ok(time),
+        _ => Err(expected(node, "an interval of whole seconds, and at least 1 min")),
+    }
+}
+
+pub(super) fn operator_time(node: &Node) -> Read<SimDuration> {
+    match duration(node)? {
+        time if time <= OPERATOR_TIME_MAX && time.as_millis().is_multiple_of(1_000) => Ok(time),
+        _ => Err(expected(node, "whole seconds, and at most 4 h")),
+    }
 }
 
 pub(super) fn distance_km(node: &Node) -> Read<u64> {
     let what = "a distance of up to 20,000 km with its unit, such as \"600 km\"";
     let km = quantity(node, units::distance_km, 0.0..=20_000.0, what)?;
     Ok(hadr_recovery::volumes::whole(km.ceil()))
+}
+
+pub(super) fn witness_km(node: &Node) -> Read<u64> {
+    let what = format!("more than {REGION_KM} km, because the witness is in a third region");
+    Some(distance_km(node)?).filter(|km| REGION_KM < *km).ok_or_else(|| SpannedError {
+        hint: node.text().and_then(notation::ambiguity),
+        ..expected(node, &what)
+    })
+}
+
+pub(super) fn data_tb(node: &Node) -> Read<f64> {
+    let what = "a size from 1 GB to 300 PB with its unit, such as \"40 TB\"";
+    quantity(node, units::size_tb, 1e-3..=DATA_TB_MAX, what)
+}
+
+pub(super) fn servers(node: &Node) -> Read<u64> {
+    let count = node.scalar().and_then(|text| text.replace('_', "").parse().ok());
+    let valid = count.filter(|count| (1..=SERVERS_MAX).contains(count));
+    valid.ok_or_else(|| expected(node, &format!("a whole number from 1 to {SERVERS_MAX}")))
 }
 
 pub(super) fn rate_gbit_s(node: &Node) -> Read<f64> {
@@ -174,6 +144,15 @@ pub(super) fn factor(node: &Node, max: f64) -> Read<f64> {
 pub(super) fn share(node: &Node, min_percent: f64) -> Read<f64> {
     let what = format!("a percentage from {min_percent} to 100, such as \"50%\"");
     quantity(node, units::percentage, min_percent / 100.0..=1.0, &what)
+}
+
+pub(super) fn margin(node: &Node) -> Read<f64> {
+    quantity(node, units::percentage, 0.0..=0.9, "a percentage up to 90, such as \"20%\"")
+}
+
+pub(super) fn growth(node: &Node) -> Read<f64> {
+    let what = "a percentage a year from 0 to 1000, such as \"30%\"";
+    quantity(node, units::percentage, 0.0..=10.0, what)
 }
 
 pub(super) fn price(node: &Node) -> Read<f64> {

@@ -1,12 +1,28 @@
-//! Explains quantities whose notation differs between countries, such as `1.200 km` or `2,5 PB`.
+//! Reads the numbers of quantities, and explains those whose notation differs between countries,
+//! such as `1.200 km` or `2,5 PB`.
 //!
 //! A point always starts the decimals, and a comma always separates thousands. Accepting decimal
 //! commas as well would invite `1,250 PB`, which could not be told from a grouped number.
 
-use hadr_scenario::syntax::diagnostic::shortened;
+use super::diagnostic::shortened;
 
 /// Characters that separate groups of digits in some countries.
 const GROUP_MARKS: [char; 5] = [' ', '\u{a0}', '\u{202f}', '\'', '’'];
+
+/// The text after a leading number, and that number without its separators. Commas count only
+/// between groups of three digits, because `1,5` is a decimal in many countries.
+pub fn split_number(text: &str) -> Option<(&str, String)> {
+    let text = text.trim();
+    let end = text.find(|c: char| !c.is_ascii_digit() && !".,_+".contains(c)).unwrap_or(text.len());
+    let (number, rest) = text.split_at(end);
+
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let is_grouped = whole.split(',').skip(1).all(|group| group.len() == 3)
+        && !whole.starts_with(',')
+        && !whole.starts_with("0,")
+        && !fraction.contains(',');
+    is_grouped.then(|| (rest.trim_start(), number.replace([',', '_'], "")))
+}
 
 /// Splits a quantity into its terms, each a number and the text after it: `1h 30 min` has two.
 fn terms(text: &str) -> Vec<(&str, &str)> {
@@ -61,8 +77,17 @@ fn readings(number: &str, unit: &str) -> Option<[String; 2]> {
 
 /// Names both readings of a quantity that its writer may have meant differently.
 pub fn ambiguity(text: &str) -> Option<String> {
-    let [first, other] =
-        terms(text).into_iter().find_map(|(number, unit)| readings(number, unit))?;
+    ambiguity_among(text, |_| true)
+}
+
+/// The same, but only for a number with a comma.
+pub(super) fn ambiguous_comma(text: &str) -> Option<String> {
+    ambiguity_among(text, |number| number.contains(','))
+}
+
+fn ambiguity_among(text: &str, is_suspect: fn(&str) -> bool) -> Option<String> {
+    let mut suspects = terms(text).into_iter().filter(|(number, _)| is_suspect(number));
+    let [first, other] = suspects.find_map(|(number, unit)| readings(number, unit))?;
     let [text, first, other] = [text.trim(), &first, &other].map(shortened);
     Some(format!("\"{text}\" could mean {first} or {other}; write the one you mean"))
 }
@@ -89,6 +114,11 @@ fn respelling(number: &str) -> Option<String> {
         .then(|| format!("only commas may separate thousands: write {}", shortened(&joined)))
 }
 
+/// That advice for the first number of a quantity that needs it.
+pub(super) fn misspelled_number(text: &str) -> Option<String> {
+    terms(text).into_iter().find_map(|(number, _)| respelling(number))
+}
+
 /// Why a quantity was refused, if its notation is the cause. `is_readable` tells whether a text
 /// has a valid number and unit, whatever its size.
 pub fn refusal_cause(text: &str, is_readable: impl Fn(&str) -> bool) -> Option<String> {
@@ -105,7 +135,6 @@ pub fn refusal_cause(text: &str, is_readable: impl Fn(&str) -> bool) -> Option<S
 
 #[cfg(test)]
 mod tests {
-    use super::super::units;
     use super::*;
 
     #[test]
@@ -130,21 +159,5 @@ mod tests {
             assert_eq!(ambiguity(&text), None);
         }
         assert_eq!(["2.125%", "1.375x", "1.375", "any"].map(ambiguity), [None, None, None, None]);
-    }
-
-    #[test]
-    fn refusal_names_the_mark_or_the_unit() {
-        let cause = |text| refusal_cause(text, |text| units::size_tb(text).is_some());
-        for (text, expected) in [
-            ("2,5 PB", "decimals follow a point, not a comma: write 2.5"),
-            ("0,500 TB", "decimals follow a point, not a comma: write 0.5"),
-            ("1.234,567 TB", "decimals follow a point, not a comma: write 1234.5670"),
-            ("1.200.000 GB", "only commas may separate thousands: write 1200000"),
-            ("1\u{a0}200 TB", "only commas may separate thousands: write 1200"),
-            ("1,200 tons", "\"tons\" is not such a unit"),
-        ] {
-            assert_eq!(cause(text).as_deref(), Some(expected));
-        }
-        assert_eq!(["40", "many", "900 PB"].map(cause), [None, None, None]);
     }
 }
