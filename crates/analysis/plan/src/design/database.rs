@@ -55,12 +55,12 @@ mod tests {
 
     use hadr_scenario::model::ProcessSpec;
     use hadr_scenario::{Scenario, Vocabulary};
-    use proptest::prelude::*;
-    use proptest::sample::select;
+    use proptest::strategy::{Strategy, ValueTree};
+    use proptest::test_runner::TestRunner;
 
     use crate::arithmetic::{COPY_INTERVALS, Deployment, Variant};
     use crate::choice::Choice;
-    use crate::design::{RecoveryInputs, Timeouts};
+    use crate::design::{Home, REGION_KM, RecoveryInputs, Timeouts};
     use crate::estate::{Estate, EstateFile, NamedFiles};
     use crate::setup::SiteSetup;
 
@@ -68,11 +68,11 @@ mod tests {
     const WAIT_MAX_MS: u64 = 40_000;
     const DEFAULT_WAIT_MS: u64 = 10_000;
 
-    /// Any of the sites can become the partner, the witness or the standby.
-    fn estate(uses: &str, distances_km: &[u32], has_tools: bool) -> Estate {
+    /// Any of the sites can become the partner, the witness or the standby, with any failover.
+    fn estate(uses: &str, distances_km: [u32; 3]) -> Estate {
         let mut text = format!(
-            "lease_agent = {has_tools}\nfailover_controller = {has_tools}\n\
-             synchronous_distance = '500 km'\n[[site]]\nname = 'main'\n\
+            "lease_agent = true\nfailover_controller = true\nallow_divergence = true\n\
+             synchronous_distance = '1500 km'\n[[site]]\nname = 'main'\n\
              [[application]]\nname = 'tables'\nuses = {uses}\ndata = '9 TB'\n\
              daily_change = '1%'\nrto = '4 h'\nrpo = '1 h'\n"
         );
@@ -148,37 +148,45 @@ mod tests {
         survivors.into_iter().filter(is_promoted_alone).collect()
     }
 
-    proptest! {
-        #![proptest_config(ProptestConfig {
-            rng_seed: proptest::test_runner::RngSeed::Fixed(0),
-            failure_persistence: None,
-            max_shrink_iters: 10,
-            ..ProptestConfig::with_cases(8)
-        })]
+    /// The variant with each distance reduced to whether it is in production's region.
+    fn layout(mut variant: Variant) -> Variant {
+        let reduce = |km: &mut u64| *km = u64::from(REGION_KM < *km);
+        reduce(&mut variant.witness_km);
+        if let Home::Stretched { km } = &mut variant.shape.home {
+            reduce(km);
+        }
+        if let Some(standby) = &mut variant.shape.standby {
+            reduce(&mut standby.km);
+        }
+        variant
+    }
 
-        #[test]
-        fn no_primary_waits_indefinitely_for_a_lost_replica(
-            uses in select(&["['hive']", "['metastore', 'kudu']"][..]),
-            // With two sites in the region and one outside, each of the three can be left alone.
-            distances_km in (10..50_u32, 50..=100_u32, select(&[300, 1_200][..])),
-            has_tools in any::<bool>(),
-        ) {
-            let vocabulary = Vocabulary::of(&hadr_integrations::registry());
-            let estate = estate(uses, &<[u32; 3]>::from(distances_km), has_tools);
-            let variants = searched_variants(&estate);
-            prop_assert!(variants.iter().any(|variant| variant.shape.has_strict_semi_sync()));
+    #[test]
+    fn no_primary_waits_indefinitely_for_a_lost_replica() {
+        let vocabulary = Vocabulary::of(&hadr_integrations::registry());
+        let mut runner = TestRunner::deterministic();
+        // With two sites in the region and one outside, each of the three can be left alone.
+        let distances = [10..50_u32, 50..101, 101..1_500];
 
-            for variant in variants {
+        let mut layouts = BTreeSet::new();
+        for uses in ["['hive']", "['metastore', 'kudu']"].repeat(4) {
+            let estate = estate(uses, distances.new_tree(&mut runner).unwrap().current());
+            for variant in searched_variants(&estate) {
+                // Loading a design takes most of the time, so each layout is checked once.
+                if !layouts.insert(layout(variant)) {
+                    continue;
+                }
+
                 let params = estate.design(variant, COPY_INTERVALS[1]);
                 let design = params.load("d", &RecoveryInputs::default(), &vocabulary).unwrap();
-                for lost in failure_domains(&design) {
-                    for primary in lone_primaries(&design, &lost) {
-                        let timeout = setting(&design, primary, "rpl_semi_sync_master_timeout");
-                        let wait_ms = timeout.map_or(DEFAULT_WAIT_MS, |ms| ms.parse().unwrap());
-                        prop_assert!(wait_ms <= WAIT_MAX_MS, "{} in {variant:?}", primary.name);
-                    }
+                let domains = failure_domains(&design);
+                for primary in domains.iter().flat_map(|lost| lone_primaries(&design, lost)) {
+                    let timeout = setting(&design, primary, "rpl_semi_sync_master_timeout");
+                    let wait_ms = timeout.map_or(DEFAULT_WAIT_MS, |ms| ms.parse().unwrap());
+                    assert!(wait_ms <= WAIT_MAX_MS, "{} in {variant:?}", primary.name);
                 }
             }
         }
+        assert!(layouts.iter().any(|layout| layout.shape.has_strict_semi_sync()));
     }
 }
