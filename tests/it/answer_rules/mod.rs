@@ -5,12 +5,13 @@ mod copies;
 mod damage;
 mod designs;
 mod mirrors;
+mod one_result;
 mod properties;
 mod repairs;
 
 use std::num::NonZeroUsize;
 
-use hadr::compare::{Assessment, Compare, Targets};
+use hadr::compare::{Assessment, Compare, CompareReport, Targets};
 use hadr_campaign::assessment::CellAssessment;
 use hadr_core::engine::time::SimDuration;
 
@@ -61,10 +62,14 @@ impl Case {
     }
 
     fn assess(&self, configure: impl FnOnce(Compare) -> Compare) -> Assessment {
+        self.report(configure).assessment
+    }
+
+    fn report(&self, configure: impl FnOnce(Compare) -> Compare) -> CompareReport {
         let texts = self.texts.iter().enumerate();
         let files = texts.map(|(index, text)| self.folder.file(&format!("{index}.toml"), text));
         let compare = Compare::of(files).runs(1).base_seed(self.seed).jobs(NonZeroUsize::MIN);
         let report = configure(compare.cache_in(self.folder.path("cache"), 1 << 30)).run();
-        report.unwrap_or_else(|error| panic!("{error}")).assessment
+        report.unwrap_or_else(|error| panic!("{error}"))
     }
 }

@@ -134,10 +134,17 @@ impl RecoveryModel {
         let mut level = computed.service.lengthened_level(run);
 
         let is_down = measure.rto.censored() || level.as_ref().is_some_and(ServiceLevel::is_down);
-        if !is_down && self.lacks_data(run, full, &measure) {
+        let lacks_data = !is_down && self.lacks_data(run, full, &measure);
+        if lacks_data {
             leave_unrecovered(&mut measure);
             phases.clear();
-            level.iter_mut().for_each(|level| leave_down(level, run));
+        }
+        // A service that stays slow is up at the service level, unless it lacks its data there.
+        let downtime = computed.service.lengthened_measure(run);
+        if let Some(level) = level.as_mut().filter(|level| !level.is_down())
+            && (lacks_data || self.lacks_data(run, &computed.service, &downtime))
+        {
+            leave_down(level, run);
         }
 
         if let Some((loss, unaided)) = measure.loss.as_mut().zip(full.unaided.as_ref()) {
