@@ -1,6 +1,7 @@
 //! Every rule and every safe order has a Chinese form, which keeps the settings and the commands.
 
 use hadr_integrations::{check_families, chinese, procedures};
+use hadr_text::Phrase;
 
 use super::advice::findings;
 
@@ -26,8 +27,8 @@ fn every_rule_has_a_chinese_form() {
 #[test]
 fn chinese_steps_have_the_same_commands_in_the_same_order() {
     for procedure in procedures::all() {
-        for text in chinese::steps(procedure).into_iter().chain([chinese::introduction(procedure)])
-        {
+        let steps = procedure.steps.iter().map(|step| Phrase::from(*step));
+        for text in steps.chain([procedure.introduction()]) {
             assert!(is_chinese(&text.chinese), "{text}");
             assert_eq!(commands(&text.chinese), commands(&text.english), "{text}");
         }

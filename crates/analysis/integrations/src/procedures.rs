@@ -3,6 +3,7 @@
 //! The steps are in each system's `procedures.rs`, apart from those that several systems share.
 
 use hadr_check::{Design, Finding, Procedure};
+use hadr_text::StaticPhrase;
 
 use crate::oversized_quorums;
 
@@ -38,14 +39,34 @@ impl Usage {
 pub(crate) const TOO_MANY: &[&str] = &["voters/too-many"];
 
 pub(crate) const ADD_STATELESS_SERVER: Procedure = Procedure {
-    title: "add or move a server that keeps no data of its own",
-    hazard: "Requests fail if clients learn of a server before it works.",
+    title: StaticPhrase::new(
+        "add or move a server that keeps no data of its own",
+        "添加或迁移不保存数据的服务器",
+    ),
+    hazard: StaticPhrase::new(
+        "Requests fail if clients learn of a server before it works.",
+        "如果客户端在服务器可用之前就得知它，请求会失败。",
+    ),
     steps: &[
-        "Install the same release and settings on the new host, with its own name and keytab. Do \
-         not initialize or format anything that the servers share.",
-        "Start the new server, and check that it has joined the others or answers a request.",
-        "Add it wherever clients or load balancers list such servers, and restart or reload those.",
-        "To retire a server, first remove it from those lists, and then stop it.",
+        StaticPhrase::new(
+            "Install the same release and settings on the new host, with its own name and \
+             keytab. Do not initialize or format anything that the servers share.",
+            "在新主机上安装相同的版本和配置，使用它自己的名称和 keytab。\
+             不要初始化或格式化服务器共用的任何东西。",
+        ),
+        StaticPhrase::new(
+            "Start the new server, and check that it has joined the others or answers a request.",
+            "启动新服务器，确认它已加入其他服务器或能够响应请求。",
+        ),
+        StaticPhrase::new(
+            "Add it wherever clients or load balancers list such servers, and restart or reload \
+             those.",
+            "把它加入客户端和负载均衡器的服务器列表，并重启或重新加载它们。",
+        ),
+        StaticPhrase::new(
+            "To retire a server, first remove it from those lists, and then stop it.",
+            "下线服务器时，先把它从这些列表中移除，再停止它。",
+        ),
     ],
     tried_on: None,
 };

@@ -1,14 +1,14 @@
-//! Findings and safe orders, in both languages of the reports.
+//! Findings in both languages of the reports.
 //!
 //! A finding's English consequence is written for the design at hand. The Chinese one is written
 //! once for its rule, and the finding adds its own names, figures and settings. So a rule's text
-//! must be true for all of its findings. A rule or a procedure of an extension is not in the
-//! catalogues, and stays English.
+//! must be true for all of its findings. A rule of an extension is not in the catalogue, and
+//! stays English.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use hadr_check::{Finding, Procedure, Rule};
+use hadr_check::{Finding, Rule};
 use hadr_text::Phrase;
 use serde::Deserialize;
 
@@ -19,18 +19,8 @@ struct RuleText {
     remedy: String,
 }
 
-#[derive(Deserialize)]
-struct ProcedureText {
-    title: String,
-    hazard: String,
-    steps: Vec<String>,
-}
-
 static RULES: LazyLock<BTreeMap<String, RuleText>> = LazyLock::new(|| {
     toml::from_str(include_str!("rules.toml")).expect("the built-in catalogue is valid")
-});
-static PROCEDURES: LazyLock<BTreeMap<String, ProcedureText>> = LazyLock::new(|| {
-    toml::from_str(include_str!("procedures.toml")).expect("the built-in catalogue is valid")
 });
 
 fn phrase(english: &str, chinese: Option<String>) -> Phrase {
@@ -71,23 +61,4 @@ pub fn fix(finding: &Finding) -> Phrase {
         Vec::from_iter(lines).join("\n")
     });
     phrase(&finding.instead, chinese)
-}
-
-/// The sentences that precede the steps.
-pub fn introduction(procedure: &Procedure) -> Phrase {
-    let chinese = PROCEDURES.get(procedure.title).map(|ProcedureText { title, hazard, .. }| {
-        let evidence = match procedure.tried_on {
-            Some(software) => format!("已在 {software} 上试过"),
-            None => "未在真实服务器上试过".to_string(),
-        };
-        format!("{hazard}{title}（{evidence}）：")
-    });
-    phrase(&procedure.introduction(), chinese)
-}
-
-/// The steps in order, with their commands in backticks.
-pub fn steps(procedure: &Procedure) -> Vec<Phrase> {
-    let chinese = PROCEDURES.get(procedure.title).map_or(&[][..], |text| &text.steps);
-    let steps = procedure.steps.iter().enumerate();
-    steps.map(|(index, step)| phrase(step, chinese.get(index).cloned())).collect()
 }

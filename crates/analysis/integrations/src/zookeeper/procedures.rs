@@ -4,6 +4,7 @@
 //! therefore let empty servers form a quorum.
 
 use hadr_check::{Design, Procedure};
+use hadr_text::StaticPhrase;
 
 use crate::hdfs::procedures::{PLACES, moves_daemons};
 use crate::procedures::{TOO_MANY, Usage, cites, has_role, is_oversized};
@@ -43,76 +44,166 @@ pub(super) const USAGES: &[Usage] = &[
 ];
 
 const GROW_FROM_ONE: Procedure = Procedure {
-    title: "grow ZooKeeper from one server to three",
-    hazard: "Two empty ZooKeeper servers that start together can outvote the old one, which \
-             erases its data.",
+    title: StaticPhrase::new(
+        "grow ZooKeeper from one server to three",
+        "把 ZooKeeper 从一台扩到三台",
+    ),
+    hazard: StaticPhrase::new(
+        "Two empty ZooKeeper servers that start together can outvote the old one, which erases \
+         its data.",
+        "两台同时启动的空 ZooKeeper 服务器可能在投票中胜过原服务器，从而清除其数据。",
+    ),
     steps: &[
-        "Stop the old server, and back up its dataDir and dataLogDir. ZooKeeper is down until \
-         step 3.",
-        "In its zoo.cfg, list only two servers: itself as server.1, and one new server as \
-         server.2. Set initLimit and syncLimit if they are missing. Write 1 to the file myid in \
-         its dataDir, and start it.",
-        "Start the second server with the same list, and with a dataDir that holds only a myid of \
-         2. Wait until `zkServer.sh status` shows a leader and a follower, and check that the \
-         second server has your znodes.",
-        "Start the third server with a list of all three, and with a dataDir that holds only a \
-         myid of 3. Wait until it is a follower.",
-        "Add server.3 to the other two. Restart the follower, wait until it serves, and then \
-         restart the former leader, which may not serve until then.",
-        "List all three servers in the clients' connect strings.",
+        StaticPhrase::new(
+            "Stop the old server, and back up its dataDir and dataLogDir. ZooKeeper is down \
+             until step 3.",
+            "停止原服务器，并备份其 dataDir 和 dataLogDir。到第 3 步之前 ZooKeeper 不可用。",
+        ),
+        StaticPhrase::new(
+            "In its zoo.cfg, list only two servers: itself as server.1, and one new server as \
+             server.2. Set initLimit and syncLimit if they are missing. Write 1 to the file myid \
+             in its dataDir, and start it.",
+            "在它的 zoo.cfg 中只列出两台服务器：它自己为 server.1，一台新服务器为 server.2。\
+             若缺少 initLimit 和 syncLimit，则补上。在其 dataDir 的 myid 文件中写入 1，再启动它。",
+        ),
+        StaticPhrase::new(
+            "Start the second server with the same list, and with a dataDir that holds only a \
+             myid of 2. Wait until `zkServer.sh status` shows a leader and a follower, and check \
+             that the second server has your znodes.",
+            "以相同的列表启动第二台服务器，其 dataDir 中只有内容为 2 的 myid。等 `zkServer.sh \
+             status` 显示一主一从，并确认第二台服务器上已有你的 znode。",
+        ),
+        StaticPhrase::new(
+            "Start the third server with a list of all three, and with a dataDir that holds only \
+             a myid of 3. Wait until it is a follower.",
+            "以包含全部三台的列表启动第三台服务器，其 dataDir 中只有内容为 3 的 myid。\
+             等它成为从节点。",
+        ),
+        StaticPhrase::new(
+            "Add server.3 to the other two. Restart the follower, wait until it serves, and then \
+             restart the former leader, which may not serve until then.",
+            "在另外两台上添加 server.3。重启从节点，等它开始服务，再重启原主节点；\
+             后者在此之前可能不提供服务。",
+        ),
+        StaticPhrase::new(
+            "List all three servers in the clients' connect strings.",
+            "在客户端的连接串中列出全部三台服务器。",
+        ),
     ],
     tried_on: Some("ZooKeeper 3.8.4"),
 };
 
 const ADD_OR_REMOVE: Procedure = Procedure {
-    title: "add, move or remove ZooKeeper servers",
-    hazard: "Several changes at once can let ZooKeeper servers without the data form a quorum.",
+    title: StaticPhrase::new(
+        "add, move or remove ZooKeeper servers",
+        "添加、迁移或移除 ZooKeeper 服务器",
+    ),
+    hazard: StaticPhrase::new(
+        "Several changes at once can let ZooKeeper servers without the data form a quorum.",
+        "同时做多项变更，可能使没有数据的 ZooKeeper 服务器组成多数派。",
+    ),
     steps: &[
-        "Back up the dataDir and dataLogDir of the leader. Change one server at a time; to move \
-         one, add the new server before you remove the old. With reconfigEnabled, use `reconfig` \
-         instead of the restarts below.",
-        "To add a server, start it with a list of the present servers and itself, and with a \
-         dataDir that holds only its myid. Wait until `zkServer.sh status` shows it as a \
-         follower. To remove a server, stop it for good.",
-        "Give the other servers the new list, without any oraclePath. Restart them one at a time \
-         with the leader last, and wait each time until the restarted one serves.",
-        "Update the clients' connect strings before the next change.",
+        StaticPhrase::new(
+            "Back up the dataDir and dataLogDir of the leader. Change one server at a time; to \
+             move one, add the new server before you remove the old. With reconfigEnabled, use \
+             `reconfig` instead of the restarts below.",
+            "备份主节点的 dataDir 和 dataLogDir。每次只变更一台服务器；迁移时先添加新的，\
+             再移除旧的。若开启了 reconfigEnabled，用 `reconfig` 代替下面的重启。",
+        ),
+        StaticPhrase::new(
+            "To add a server, start it with a list of the present servers and itself, and with a \
+             dataDir that holds only its myid. Wait until `zkServer.sh status` shows it as a \
+             follower. To remove a server, stop it for good.",
+            "添加服务器时，以包含现有服务器和它自己的列表启动它，其 dataDir 中只有它的 myid。等 \
+             `zkServer.sh status` 显示它是从节点。移除服务器时，永久停止它。",
+        ),
+        StaticPhrase::new(
+            "Give the other servers the new list, without any oraclePath. Restart them one at a \
+             time with the leader last, and wait each time until the restarted one serves.",
+            "把新列表（不含 oraclePath）配置到其他服务器。逐台重启，主节点放在最后，\
+             每次都等重启的服务器开始服务。",
+        ),
+        StaticPhrase::new(
+            "Update the clients' connect strings before the next change.",
+            "在下一次变更之前更新客户端的连接串。",
+        ),
     ],
     tried_on: None,
 };
 
 const CHOOSE_ONE: Procedure = Procedure {
-    title: "join standalone ZooKeeper servers",
-    hazard: "Standalone ZooKeeper servers hold different data, and an ensemble cannot merge it.",
+    title: StaticPhrase::new(
+        "join standalone ZooKeeper servers",
+        "合并独立运行的 ZooKeeper 服务器",
+    ),
+    hazard: StaticPhrase::new(
+        "Standalone ZooKeeper servers hold different data, and an ensemble cannot merge it.",
+        "独立运行的 ZooKeeper 服务器各有不同的数据，集群无法合并它们。",
+    ),
     steps: &[
-        "Stop all clients and servers, and back up every dataDir and dataLogDir.",
-        "Choose the server whose znodes you keep, and empty the directories of the others.",
-        "Grow the ensemble from that server. Before the clients start, recreate the znodes that \
-         only the others had, such as the failover controllers' with `hdfs zkfc -formatZK`.",
+        StaticPhrase::new(
+            "Stop all clients and servers, and back up every dataDir and dataLogDir.",
+            "停止所有客户端和服务器，并备份每个 dataDir 和 dataLogDir。",
+        ),
+        StaticPhrase::new(
+            "Choose the server whose znodes you keep, and empty the directories of the others.",
+            "选定要保留其 znode 的服务器，并清空其他服务器的目录。",
+        ),
+        StaticPhrase::new(
+            "Grow the ensemble from that server. Before the clients start, recreate the znodes \
+             that only the others had, such as the failover controllers' with `hdfs zkfc \
+             -formatZK`.",
+            "从该服务器开始扩充集群。启动客户端之前，重建只存在于其他服务器的 znode，例如用 \
+             `hdfs zkfc -formatZK` 重建故障切换控制器的 znode。",
+        ),
     ],
     tried_on: None,
 };
 
 const CHANGE_WEIGHTS: Procedure = Procedure {
-    title: "change ZooKeeper's groups or weights",
-    hazard: "During a rolling restart, the old and the new weights can each give a quorum.",
+    title: StaticPhrase::new("change ZooKeeper's groups or weights", "修改 ZooKeeper 的分组或权重"),
+    hazard: StaticPhrase::new(
+        "During a rolling restart, the old and the new weights can each give a quorum.",
+        "滚动重启期间，新旧权重可能各自形成一个多数派。",
+    ),
     steps: &[
-        "Stop the clients, and wait until `srvr` shows the same Zxid on every server.",
-        "Stop all servers, and change every zoo.cfg.",
-        "Start the servers, and then the clients.",
+        StaticPhrase::new(
+            "Stop the clients, and wait until `srvr` shows the same Zxid on every server.",
+            "停止客户端，等 `srvr` 在每台服务器上显示相同的 Zxid。",
+        ),
+        StaticPhrase::new(
+            "Stop all servers, and change every zoo.cfg.",
+            "停止所有服务器，并修改每个 zoo.cfg。",
+        ),
+        StaticPhrase::new(
+            "Start the servers, and then the clients.",
+            "先启动服务器，再启动客户端。",
+        ),
     ],
     tried_on: None,
 };
 
 const LIST_SERVERS: Procedure = Procedure {
-    title: "change a ZooKeeper connect string",
-    hazard: "A client that reaches another ensemble or chroot finds neither its data nor its \
-             locks.",
+    title: StaticPhrase::new("change a ZooKeeper connect string", "修改 ZooKeeper 连接串"),
+    hazard: StaticPhrase::new(
+        "A client that reaches another ensemble or chroot finds neither its data nor its locks.",
+        "连到另一个集群或 chroot 的客户端既找不到自己的数据，也找不到自己的锁。",
+    ),
     steps: &[
-        "Check that every server to be listed belongs to the same ensemble: `zkServer.sh status` \
-         must show one leader, and no standalone server.",
-        "Change the list on every host, and keep any chroot.",
-        "Restart the daemons that read it one at a time, with the active one last.",
+        StaticPhrase::new(
+            "Check that every server to be listed belongs to the same ensemble: `zkServer.sh \
+             status` must show one leader, and no standalone server.",
+            "确认要列出的每台服务器都属于同一集群：`zkServer.sh status` 必须显示一个主节点，\
+             且没有独立运行的服务器。",
+        ),
+        StaticPhrase::new(
+            "Change the list on every host, and keep any chroot.",
+            "修改每台主机上的列表，保留原有的 chroot。",
+        ),
+        StaticPhrase::new(
+            "Restart the daemons that read it one at a time, with the active one last.",
+            "逐个重启读取它的守护进程，主节点放在最后。",
+        ),
     ],
     tried_on: None,
 };

@@ -136,8 +136,8 @@ fn pause(pause: &PauseCost) -> Value {
 
 fn steps(procedures: &[&Procedure]) -> Value {
     let list = |procedure: &&Procedure| {
-        let steps = Value::from_iter(chinese::steps(procedure).iter().map(both));
-        json!({ "introduction": both(&chinese::introduction(procedure)), "steps": steps })
+        let steps = Value::from_iter(procedure.steps.iter().map(|step| both(&Phrase::from(*step))));
+        json!({ "introduction": both(&procedure.introduction()), "steps": steps })
     };
     procedures.iter().map(list).collect()
 }

@@ -101,8 +101,8 @@ const fn sarif_level(severity: Severity) -> &'static str {
 pub(crate) fn fix_with_steps(finding: &Finding) -> Phrase {
     let mut lines = vec![chinese::fix(finding)];
     for procedure in &finding.procedures {
-        lines.push(chinese::introduction(procedure));
-        let steps = (1..).zip(chinese::steps(procedure));
+        lines.push(procedure.introduction());
+        let steps = (1..).zip(procedure.steps);
         lines.extend(
             steps.map(|(number, step)| phrase!("{number}. {step}", "{number}. {step}", step)),
         );

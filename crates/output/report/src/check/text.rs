@@ -115,9 +115,9 @@ fn step_rows(procedure: &'static Procedure, printed: &mut Vec<&'static Procedure
         return row("steps", &pointer, Lines::Wrapped);
     }
     printed.push(procedure);
-    let mut text = row("steps", &procedure.introduction(), Lines::Wrapped);
+    let mut text = row("steps", &procedure.introduction().english, Lines::Wrapped);
     for (number, step) in (1..).zip(procedure.steps) {
-        text.push_str(&hadr_text::paragraph(&format!("{:INDENT$}{number}. ", ""), step));
+        text.push_str(&hadr_text::paragraph(&format!("{:INDENT$}{number}. ", ""), step.english));
     }
     text
 }
