@@ -113,8 +113,8 @@ impl Search<'_> {
 
         let remaining = revision.as_ref().map_or(risks, |revision| &revision.inspection.report);
         let rules = remaining.findings.iter().map(|finding| finding.rule);
-        let urgent =
-            rules.filter(|it| it.severity == Severity::Critical || advice.causes.contains(&it.id));
+        let urgent = rules
+            .filter(|rule| rule.severity == Severity::Critical || advice.causes.contains(&rule.id));
         advice.unfixed = urgent.map(|rule| rule.id).collect();
         let outcomes = if advice.after.is_empty() { &*before } else { &advice.after };
         advice.missing_spare =
@@ -175,7 +175,7 @@ impl Search<'_> {
             if rpc_timeout::is_too_short(&change, changed) {
                 let (part, reason) = rpc_timeout::withheld(&change);
                 // The tunings of HDFS and YARN share the key.
-                if withheld.iter().all(|(it, _)| it.edits[0].sets != part.edits[0].sets) {
+                if withheld.iter().all(|(known, _)| known.edits[0].sets != part.edits[0].sets) {
                     withheld.push((part, reason));
                 }
                 if let Some(rest) = rpc_timeout::replacement(&self.cluster.design(), change, &kept)
@@ -259,7 +259,8 @@ impl Search<'_> {
                 changes.retain(|change| change.fixes.is_some());
             } else {
                 // A removed change may have prevented the finding that another one adds.
-                let edits = |changes: &[Change]| changes.iter().map(|it| it.edits.len()).sum();
+                let edits =
+                    |changes: &[Change]| changes.iter().map(|change| change.edits.len()).sum();
                 let measured: usize = edits(&changes);
                 changes = self.pasteable(changes, &mut advice.withheld);
                 if changes.len() == count && edits(&changes) == measured {
@@ -301,7 +302,7 @@ impl Search<'_> {
         before: &[Outcome],
         after: &[Outcome],
     ) -> Result<Option<(usize, Outcome)>, Error> {
-        let fixes = Vec::from_iter(changes.iter().filter(|it| it.fixes.is_some()).cloned());
+        let fixes = Vec::from_iter(changes.iter().filter(|change| change.fixes.is_some()).cloned());
         let harmed = (0..after.len()).filter(|at| self.veto(&before[*at], &after[*at]).is_some());
         for at in harmed.filter(|_| fixes.len() < changes.len()) {
             let seeds = self.simulator.seeds.clone();
@@ -434,5 +435,6 @@ impl Search<'_> {
 }
 
 fn concerns(change: &Change, outcome: &Outcome) -> bool {
-    outcome.not_measured().is_some() || change.role.is_none_or(|it| outcome.roles_hit.contains(it))
+    outcome.not_measured().is_some()
+        || change.role.is_none_or(|role| outcome.roles_hit.contains(role))
 }

@@ -43,8 +43,9 @@ pub(crate) fn causes(
 ) -> Vec<&'static str> {
     let outages = longest_outages(failures, outcomes).into_iter();
     let outages = outages.flat_map(|at| explanations(&outcomes[at], Outage, risks));
-    let losses =
-        outcomes.iter().filter(|it| it.loses_data() || !it.figures.lossy_services.is_empty());
+    let losses = outcomes
+        .iter()
+        .filter(|outcome| outcome.loses_data() || !outcome.figures.lossy_services.is_empty());
     let losses = losses.flat_map(|outcome| explanations(outcome, Loss, risks));
     let broken = hadr_integrations::rows(|system| system.breaking_rules)
         .filter(|(_, service)| broken_services.iter().any(|broken| broken == service))

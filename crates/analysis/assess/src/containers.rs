@@ -12,7 +12,9 @@ pub(crate) fn is_possible(import: &PathImport, edit: &Edit) -> bool {
 }
 
 fn can_set(import: &PathImport, file: &str, key: &str, value: &str) -> bool {
-    spell(import, file, key, value).iter().all(|it| it.operation != Operation::Unsupported)
+    spell(import, file, key, value)
+        .iter()
+        .all(|spelling| spelling.operation != Operation::Unsupported)
 }
 
 /// Corrects the fixes that assume a host with editable files.
@@ -34,7 +36,8 @@ pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
             finding.add_to_fix(StaticPhrase::new(
                 "(A variable holds only one method. For several, mount a complete hdfs-site.xml in \
                  place of its variables.)",
-                "一个环境变量只能容纳一种方法。若需多种，请挂载完整的 hdfs-site.xml 来代替这些变量。",
+                "一个环境变量只能容纳一种方法。若需多种，请挂载完整的 hdfs-site.xml \
+                 来代替这些变量。",
             ));
         }
     }
@@ -44,7 +47,7 @@ pub(crate) fn adapt_fixes(import: &PathImport, findings: &mut [Finding]) {
 pub(crate) fn user_file(import: &PathImport, edit: &Edit) -> Option<String> {
     let container = spell(import, edit.file.name, &edit.key, &edit.to).into_iter().next();
     let has_name = |path: &&String| path.rsplit('/').next() == Some(edit.file.name);
-    container.map(|it| it.path).or_else(|| import.used.iter().find(has_name).cloned())
+    container.map(|spelling| spelling.path).or_else(|| import.used.iter().find(has_name).cloned())
 }
 
 /// One instruction for each container or resource. Empty for an ordinary file.

@@ -178,8 +178,9 @@ fn single_point(cluster: &Cluster<'_>) -> Option<Difference> {
 fn critical(inspection: &Inspection) -> Option<Difference> {
     let mut findings = inspection.report.findings.iter();
     // Servers that the files do not list may well have files of their own.
-    let rule =
-        findings.find(|it| it.rule.severity == Severity::Critical && !lacks_directory(it))?.rule;
+    let rule = findings
+        .find(|finding| finding.rule.severity == Severity::Critical && !lacks_directory(finding))?
+        .rule;
     Some(Difference::Critical { rule: rule.id, title: rule.title })
 }
 
@@ -325,7 +326,9 @@ impl Variant {
         let first = |is_bad: &dyn Fn(&Outcome) -> bool| {
             outcomes.iter().position(is_bad).map(|at| failures[at].name.clone())
         };
-        let is_missed = |it: &Outcome| targets.cover(it.class) && it.meets(targets) == Some(false);
+        let is_missed = |outcome: &Outcome| {
+            targets.cover(outcome.class) && outcome.meets(targets) == Some(false)
+        };
         if let Some(failure) = first(&is_missed).filter(|_| is_certain && tests_targets) {
             return Ok(Some(Difference::CertainMiss { failure }));
         }
@@ -334,8 +337,9 @@ impl Variant {
             Some(meets) => !meets,
             None => is_met,
         };
-        let missed = first(&|it| tests_targets && targets.cover(it.class) && is_worse(it));
-        let stopped = first(&|it| tests_failover && it.needs_operator());
+        let missed =
+            first(&|outcome| tests_targets && targets.cover(outcome.class) && is_worse(outcome));
+        let stopped = first(&|outcome| tests_failover && outcome.needs_operator());
         let missed = missed.map(|failure| Difference::Misses { failure });
         Ok(missed.or(stopped.map(|failure| Difference::NeedsOperator { failure })))
     }

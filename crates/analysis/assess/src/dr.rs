@@ -163,7 +163,7 @@ pub(crate) fn designs(
     let bandwidth_gbit_s = given.bandwidth_gbit_s.or(own_gbit_s).unwrap_or(5.0);
     let configuration = cluster_settings::configuration(&cluster.design());
     let cluster_settings =
-        BTreeSet::from_iter(configuration.settings.iter().map(|it| it.key.clone()));
+        BTreeSet::from_iter(configuration.settings.iter().map(|setting| setting.key.clone()));
     let data = vec![
         ("stored_tb", stored_tb),
         ("written_tb_per_day", changed_tb_per_day),
@@ -171,7 +171,7 @@ pub(crate) fn designs(
     ];
     let mut designs = Vec::new();
     for ((name, _), design) in DESIGNS.iter().zip(layouts(systems, &configuration, distance_km)) {
-        let is_cold = design.shape.standby.is_some_and(|it| it.kind == StandbyKind::Cold);
+        let is_cold = design.shape.standby.is_some_and(|standby| standby.kind == StandbyKind::Cold);
         let recovery = RecoveryInputs {
             data: data.clone(),
             has_cold_standby: is_cold,

@@ -104,13 +104,14 @@ fn unsampled_hosts<'a>(
     let hosts = || impacts.iter().filter(|impact| impact.kind == Kind::Host);
     let standard = hadr_integrations::sorted_rows(|system| system.failures, |failure| failure.rank);
     let is_sampled = |point: &Impact| {
-        let losses =
-            standard.iter().filter(|it| it.action == HOST && point.roles.contains(it.role));
+        let losses = standard
+            .iter()
+            .filter(|failure| failure.action == HOST && point.roles.contains(failure.role));
         // A stand-in, such as the store of Patroni's lock, has no failure of its own.
         let losses = losses.filter(|failure| !is_stand_in(design, failure.role));
         losses.filter(|failure| failure.victim_in(scenario).is_some()).any(|failure| {
             let mut peers = hosts().filter(|host| host.roles.contains(failure.role));
-            peers.all(|peer| point.services.iter().all(|it| peer.services.contains(it)))
+            peers.all(|peer| point.services.iter().all(|service| peer.services.contains(service)))
         })
     };
     let mut seen = BTreeSet::new();
@@ -135,10 +136,13 @@ pub(crate) fn applicable(
     for failure in hadr_integrations::sorted_rows(|system| system.failures, |failure| failure.rank)
     {
         let Failure { name, role, action, .. } = *failure;
-        let assumed =
-            coverage.assumed.iter().find(|it| it.role == role && it.hosts.len() == it.total);
+        let assumed = coverage
+            .assumed
+            .iter()
+            .find(|servers| servers.role == role && servers.hosts.len() == servers.total);
         // That an assumed server has no spare is a guess, and so would its outage be.
-        let is_invented = is_stand_in(design, role) || assumed.is_some_and(|it| it.total == 1);
+        let is_invented =
+            is_stand_in(design, role) || assumed.is_some_and(|servers| servers.total == 1);
         let victim = failure
             .victim_in(scenario)
             .filter(|_| !is_invented && !coverage.behind_vip.contains(&role));
@@ -162,7 +166,8 @@ pub(crate) fn applicable(
 
     let has_namenode = |place: &Impact| place.roles.contains("namenode");
     for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
-        let places = impacts.iter().filter(|one| one.kind == kind && !one.holds_everything);
+        let places =
+            impacts.iter().filter(|impact| impact.kind == kind && !impact.holds_everything);
         // Any NameNode may be the active one, so the place of each is tried.
         let chosen = places.enumerate().filter(|(rank, place)| *rank == 0 || has_namenode(place));
         for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
@@ -175,7 +180,8 @@ pub(crate) fn applicable(
         }
     }
 
-    let spare = impacts.iter().filter(|it| it.kind == Kind::Host && it.services.is_empty());
+    let spare =
+        impacts.iter().filter(|impact| impact.kind == Kind::Host && impact.services.is_empty());
     let spare = Arc::new(BTreeSet::from_iter(spare.map(|host| host.name.clone())));
     failures.iter_mut().for_each(|failure| failure.spare_hosts = spare.clone());
     failures.retain(|failure| scenario.with_disaster(&failure.disaster, vocabulary).is_ok());

@@ -58,7 +58,8 @@ impl Case {
         // The user's own `--set` comes last, because it settles the guess.
         let sets = [self.settings.as_slice(), &own.source.sets].concat();
         let other = own.revised(lines.as_slice(), sets).ok()?;
-        let conflicts = |it: &Inspection| it.source.coverage().inventory.contradictions.len();
+        let conflicts =
+            |inspection: &Inspection| inspection.source.coverage().inventory.contradictions.len();
         (conflicts(&other) <= conflicts(own)).then_some(other)
     }
 
@@ -73,7 +74,7 @@ pub(crate) fn servers(inspection: &Inspection) -> Vec<Case> {
     let coverage = inspection.source.coverage();
     let cases = coverage.inventory.guesses.iter().flat_map(|guess| {
         let assumed = coverage.assumed.iter().find(|servers| Some(servers.role) == guess.role);
-        let is_of_unseen_role = assumed.is_some_and(|it| it.hosts.len() == it.total);
+        let is_of_unseen_role = assumed.is_some_and(|servers| servers.hosts.len() == servers.total);
         guess.alternatives.iter().map(move |alternative| Case {
             reason: guess.reason,
             name: alternative.name.clone(),
@@ -145,7 +146,8 @@ fn unplaced_mirror_target(design: &Design<'_>) -> Option<Case> {
     let topology = &design.scenario.topology;
     // The site of each broker of a group, or of all other groups.
     let sites = |group: &Option<String>, is_own: bool| {
-        let brokers = design.of_role("kafka-broker").filter(|it| (it.group == *group) == is_own);
+        let brokers =
+            design.of_role("kafka-broker").filter(|broker| (broker.group == *group) == is_own);
         let racks = brokers.map(|broker| &topology.racks[topology.hosts[broker.host].rack]);
         Vec::from_iter(racks.map(|rack| (!rack.name.starts_with("unknown-")).then_some(rack.site)))
     };
@@ -176,7 +178,7 @@ fn unplaced_mirror_target(design: &Design<'_>) -> Option<Case> {
 /// Without automatic creation, each topic has the replicas that its creator chose. The import then
 /// assumes three.
 fn unlisted_topics(design: &Design<'_>) -> Option<Case> {
-    let factor = design.all_of(FACTOR).find(|it| is_assumed_factor(design, it))?;
+    let factor = design.all_of(FACTOR).find(|setting| is_assumed_factor(design, setting))?;
     // Nobody could write to a topic with one replica if the brokers demand two.
     let allows_one = design.all_of("min.insync.replicas").all(|minimum| minimum.value == "1");
     let is_guess = factor.value != "1" && allows_one;
@@ -230,7 +232,7 @@ pub(crate) fn impala_balancer(inspection: &Inspection, design: &Design<'_>) -> O
 fn unconfirmed_replicas(design: &Design<'_>) -> Option<Case> {
     let is_enabled = |sides: [&str; 2]| {
         let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));
-        let mut own = design.said.iter().filter(|it| keys.contains(&it.key));
+        let mut own = design.said.iter().filter(|setting| keys.contains(&setting.key));
         own.any(|setting| parse_bool("mysql", &setting.value) == Some(true))
     };
     let is_guess = design.origin == Origin::Upstream

@@ -145,7 +145,8 @@ pub fn assess<'a>(
     let mut reported_risks = risks.clone();
     inspection.source.complete_findings(&mut reported_risks);
 
-    let unsimulated = Vec::from_iter(inspection.lost_by_import()?.into_iter().map(|it| it.rule));
+    let unsimulated =
+        Vec::from_iter(inspection.lost_by_import()?.into_iter().map(|finding| finding.rule));
     let omissions = Vec::from_iter(
         unsimulated.iter().map(|rule| Note::new(NoteKind::Simplification, omission(rule))),
     );
@@ -251,7 +252,8 @@ impl ClusterAssessment<'_> {
     pub fn system_of(&self, service: &str) -> Phrase {
         // A database alone is probed through a Metastore that the user does not have.
         let servers = self.inspection.source.coverage().inventory.servers;
-        let lacks_hive = servers.iter().any(|it| it.role == "metastore" && it.stand_in.is_some());
+        let lacks_hive =
+            servers.iter().any(|server| server.role == "metastore" && server.stand_in.is_some());
         let mut owners = hadr_integrations::rows(|system| system.service_owners);
         match owners.find(|(start, _)| service.starts_with(start)) {
             Some(("hms-", _)) if lacks_hive => Phrase::new("the database", "数据库"),
@@ -279,7 +281,9 @@ impl ClusterAssessment<'_> {
                 outcome.observed.down_until_repair.iter().map(|service| self.system_of(service));
             let down = BTreeSet::from_iter(down);
             let mut hosts = self.impacts.iter_mut().filter(|impact| impact.kind == Kind::Host);
-            if let Some(impact) = hosts.find(|it| it.name == *host && it.services.is_empty()) {
+            if let Some(impact) =
+                hosts.find(|impact| impact.name == *host && impact.services.is_empty())
+            {
                 impact.services.extend(down);
             }
         }

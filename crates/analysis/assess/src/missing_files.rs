@@ -55,7 +55,8 @@ const OWN_FILES: [(&str, &str, StaticPhrase); 6] = [
 
 pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile> {
     let all = &import.coverage.inventory.servers;
-    let count = |role| all.iter().filter(|it| it.role == role && it.stand_in.is_none()).count();
+    let count =
+        |role| all.iter().filter(|server| server.role == role && server.stand_in.is_none()).count();
     let runs = |role| 0 < count(role);
     // A cluster manager's export and a container's image stand for the files that they generate.
     let Coverage { manager, container_roles, .. } = &import.coverage;
@@ -63,8 +64,9 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
     let lacks = |role, family| !is_generated(role) && !has_settings(design, family);
 
     let default_fs = design.first_of(&["fs.defaultFS", "fs.default.name"]);
-    let uses_hdfs = default_fs.is_some_and(|it| it.value.starts_with("hdfs://"));
-    let uses_etcd = all.iter().any(|it| it.stand_in == Some(StandIn::For("etcd"))) || runs("etcd");
+    let uses_hdfs = default_fs.is_some_and(|setting| setting.value.starts_with("hdfs://"));
+    let uses_etcd =
+        all.iter().any(|server| server.stand_in == Some(StandIn::For("etcd"))) || runs("etcd");
     let url = design.first_of(&["javax.jdo.option.ConnectionURL"]);
     let is_mysql = |url: &RawSetting| url.value.contains("mysql") || url.value.contains("mariadb");
     // hadr reads no file of another product that runs alone, such as Derby or Oracle.
@@ -128,7 +130,8 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
 /// Whether a file or a `--set` gives a setting of the family.
 fn has_settings(design: &Design<'_>, family: &str) -> bool {
     let keys = design.words.keys_of(family);
-    let is_set = |it: &RawSetting| it.is_from_cli() && keys.contains_key(it.key.as_str());
+    let is_set =
+        |setting: &RawSetting| setting.is_from_cli() && keys.contains_key(setting.key.as_str());
     design.said.iter().any(|setting| setting.family == Some(family) || is_set(setting))
 }
 
@@ -144,15 +147,15 @@ fn has_kudu_master_flags(design: &Design<'_>) -> bool {
 /// Whether the files are kept in a folder for each host, and only some servers of the role have
 /// `file` there. With one host's folder, its files stand for those of all.
 fn lacks_one_copy(import: &PathImport, role: &str, file: &str) -> bool {
-    let skipped = import.skipped.iter().map(|it| &it.path);
+    let skipped = import.skipped.iter().map(|skipped| &skipped.path);
     let paths = Vec::from_iter(import.used.iter().chain(skipped));
     let has_file = |server: &SimulatedServer, name: &str| {
         let mut parts = paths.iter().filter_map(|path| path.rsplit_once('/'));
         parts.any(|(folders, own)| {
-            own.ends_with(name) && folders.split('/').any(|it| same_host(it, &server.host))
+            own.ends_with(name) && folders.split('/').any(|folder| same_host(folder, &server.host))
         })
     };
-    let servers = import.coverage.inventory.servers.iter().filter(|it| it.role == role);
+    let servers = import.coverage.inventory.servers.iter().filter(|server| server.role == role);
     let servers = Vec::from_iter(servers);
     let with_folder = servers.iter().filter(|server| has_file(server, "")).count();
     let with_file = servers.iter().filter(|server| has_file(server, file)).count();

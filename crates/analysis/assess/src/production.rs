@@ -5,6 +5,8 @@ use std::ops::Range;
 use hadr_campaign::Evaluator;
 use hadr_campaign::assessment::Targets;
 use hadr_check::Severity;
+use hadr_import::Coverage;
+use hadr_measure::undecided::Affects;
 use hadr_plan::design::{System, Systems};
 use hadr_plan::estate::Measure;
 use hadr_plan::production::{CLASSES, Gap, Judgement, Tested};
@@ -49,9 +51,11 @@ pub fn gaps(
     let (used, unused): (Vec<_>, Vec<_>) = services.partition(is_used);
     let unused_count = unused.len();
     let cluster = Cluster::probing_all_but(unused, inspection, &evaluator.registry)?;
+
     let missing = undescribed(&cluster, systems, &used);
     let is_complete = missing.is_empty();
     let incomplete = (!is_complete).then_some(Gap::Undescribed { systems: missing });
+    // Without a service or a target, there is nothing to simulate.
     let Some(targets) = all_targets.first().copied().filter(|_| !used.is_empty()) else {
         return Ok(Judgement { gaps: vec![incomplete; all_targets.len()], ..Judgement::default() });
     };
@@ -61,37 +65,63 @@ pub fn gaps(
     let cluster = cluster.without_broken_services(simulator)?;
     let (failures, outcomes) = cluster.measure("testing today's cluster", simulator)?;
     let coverage = inspection.source.coverage();
-    let inventory = &coverage.inventory;
-    let is_partial =
-        unused_count < cluster.broken_services.len() || !undecided::of_input(&coverage).is_empty();
-    let critical =
-        inspection.report.findings.iter().find(|it| it.rule.severity == Severity::Critical);
-    let placement = inventory.guesses.iter().find(|guess| guess.role.is_none());
+    // The unused services count as broken too.
+    let has_broken_service = unused_count < cluster.broken_services.len();
+    let is_partial = has_broken_service || !undecided::of_input(&coverage).is_empty();
+    let mut findings = inspection.report.findings.iter();
+    let critical = findings.find(|finding| finding.rule.severity == Severity::Critical);
+    let critical = critical.map(|finding| Gap::Critical { rule: finding.rule.id });
 
     let mut variants = Variants::of(&cluster, simulator);
-    let gaps = all_targets.iter().map(|targets| {
+    let mut gaps = Vec::new();
+    for targets in all_targets {
         // A plan claims nothing about single points of failure that meet the targets.
         let answer = Answer { outcomes: &outcomes, has_single_point: true, targets: *targets };
         let doubts = variants.doubts(&answer)?;
-        let may_meet = doubts.iter().any(|doubt| doubt.difference == Difference::Meets);
-        let miss = worst_miss(&failures, &outcomes, targets).filter(|_| !may_meet);
-        let stated =
-            variants.certain_results().filter(|_| doubts.iter().any(Doubt::is_certain_miss));
-        let miss = miss.or(stated.and_then(|(names, own)| worst_miss(names, own, targets)));
-        let known = miss.or(critical.map(|finding| Gap::Critical { rule: finding.rule.id }));
-
+        let miss = certain_miss(&failures, &answer, &doubts, &variants);
         let doubt = doubts.iter().find(|doubt| doubt.difference != Difference::Recovers);
-        let is_tested = |class| outcomes.iter().any(|outcome| outcome.class == class);
-        let untested = targets.named_classes().find(|class| !is_tested(*class));
-        let is_unknown = |it: &Outcome| targets.cover(it.class) && it.meets(targets).is_none();
-        let is_open = is_partial || untested.is_some() || outcomes.iter().any(is_unknown);
-        let racks = placement.filter(|_| untested == Some(FailureClass::Rack));
-        let line = racks.map(|guess| guess.line.clone());
-        let open = is_open.then_some(Gap::Unknown { line, file: None });
-        Ok(known.or(incomplete.clone()).or(doubt.map(unknown)).or(open))
-    });
-    let gaps = gaps.collect::<Result<_, Error>>()?;
+
+        // A definite gap comes first, and then the one that is easiest to settle.
+        let definite = miss.or_else(|| critical.clone());
+        let open = incomplete.clone().or(doubt.map(unknown));
+        gaps.push(definite.or(open).or_else(|| untested(&answer, &coverage, is_partial)));
+    }
     Ok(Judgement { gaps, is_complete, tested: tested(&failures, &outcomes, &targets) })
+}
+
+/// The worst miss that no guess could undo.
+fn certain_miss(
+    failures: &[StandardFailure],
+    Answer { outcomes, targets, .. }: &Answer<'_>,
+    doubts: &[Doubt],
+    variants: &Variants<'_>,
+) -> Option<Gap> {
+    let mut undecided = doubts.iter().filter_map(Doubt::undecided);
+    let may_meet = undecided.any(|entry| entry.affects == Affects::Misses);
+    let own = worst_miss(failures, outcomes, targets).filter(|_| !may_meet);
+
+    // The files may state a placement that only a variant has simulated.
+    let stated = variants.certain_results().filter(|_| doubts.iter().any(Doubt::is_certain_miss));
+    own.or_else(|| stated.and_then(|(failures, outcomes)| worst_miss(failures, outcomes, targets)))
+}
+
+/// Set if the runs say nothing about a target, or about a part of the cluster.
+fn untested(
+    Answer { outcomes, targets, .. }: &Answer<'_>,
+    coverage: &Coverage,
+    is_partial: bool,
+) -> Option<Gap> {
+    let is_tested = |class| outcomes.iter().any(|outcome| outcome.class == class);
+    let untested_class = targets.named_classes().find(|class| !is_tested(*class));
+    let mut covered = outcomes.iter().filter(|outcome| targets.cover(outcome.class));
+    let has_unknown = covered.any(|outcome| outcome.meets(targets).is_none());
+
+    // No rack fails unless the files give the racks, which a line of the inventory file can do.
+    let placement = coverage.inventory.guesses.iter().find(|guess| guess.role.is_none());
+    let racks = placement.filter(|_| untested_class == Some(FailureClass::Rack));
+    let line = racks.map(|guess| guess.line.clone());
+    (is_partial || untested_class.is_some() || has_unknown)
+        .then_some(Gap::Unknown { line, file: None })
 }
 
 /// The names of those of `systems` that the files do not describe. `used` are their services.
@@ -120,7 +150,9 @@ fn unknown(doubt: &Doubt) -> Gap {
 
 fn tested(failures: &[StandardFailure], outcomes: &[Outcome], targets: &Targets) -> Vec<Tested> {
     let all = failures.iter().zip(outcomes);
-    let local = all.filter(|(_, it)| CLASSES.contains(&it.class) && it.not_measured().is_none());
+    let local = all.filter(|(_, outcome)| {
+        CLASSES.contains(&outcome.class) && outcome.not_measured().is_none()
+    });
     Vec::from_iter(local.map(|(failure, outcome)| Tested {
         class: outcome.class,
         role: failure.role,
@@ -135,7 +167,8 @@ fn worst_miss(
     outcomes: &[Outcome],
     targets: &Targets,
 ) -> Option<Gap> {
-    let missed = failures.iter().zip(outcomes).filter(|(_, it)| it.meets(targets) == Some(false));
+    let missed =
+        failures.iter().zip(outcomes).filter(|(_, outcome)| outcome.meets(targets) == Some(false));
     let (failure, outcome) =
         missed.rev().max_by_key(|(_, outcome)| outcome.figures.headline.rto)?;
     let (class, samples) = (outcome.class, outcome.samples());

@@ -61,7 +61,7 @@ fn violation(property: &str) -> Phrase {
 pub(crate) fn new_cost(old: &Outcome, new: &Outcome, targets: &Targets) -> Option<Phrase> {
     if new.loses_data() && old.figures.rpo < new.figures.rpo {
         Some(Phrase::new("more data is lost", "丢失的数据更多"))
-    } else if [old, new].map(|one| one.meets(targets)) == [Some(true), Some(false)] {
+    } else if [old, new].map(|outcome| outcome.meets(targets)) == [Some(true), Some(false)] {
         Some(Phrase::new("the target is no longer met", "不再达标"))
     } else {
         new.is_slower_than(old).then(|| Phrase::new("recovery is slower", "恢复更慢"))

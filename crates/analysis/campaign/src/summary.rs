@@ -340,7 +340,8 @@ pub fn graded<'a>(
     grade: usize,
 ) -> Option<Share> {
     let runs = resources.clone().next()?.by_run.len();
-    let has = |run: &usize| resources.clone().any(|one| usize::from(one.by_run[*run]) == grade);
+    let has =
+        |run: &usize| resources.clone().any(|resource| usize::from(resource.by_run[*run]) == grade);
     Some(interval::rare((0..runs).filter(has).count() as u64, runs as u64))
 }
 
@@ -508,12 +509,12 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
     let summary = |(resource, grades): (&str, [u64; 4])| {
         let worst = grades.iter().rposition(|count| 0 < *count).filter(|grade| 0 < *grade);
         let grade = |record: &Record| {
-            let here = record.split_brain.iter().find(|one| one.resource == resource);
+            let here = record.split_brain.iter().find(|own| own.resource == resource);
             here.map_or(0, |resource| resource.found.grade())
         };
         let reached = |record: &&Record| Some(usize::from(grade(record))) == worst;
         let all = records.iter().flat_map(|record| &record.split_brain);
-        let own = all.filter(|one| one.resource == resource);
+        let own = all.filter(|own| own.resource == resource);
         let services = own.clone().next().map(|resource| resource.services.clone());
         ResourceSummary {
             resource: resource.to_owned(),
@@ -557,7 +558,7 @@ fn paired(comparison: &Comparison) -> Vec<PairSummary> {
                 counted_runs(records).map(|run| (run.seed, run)).collect();
             let runs = counted_runs(base).filter_map(|run| Some((run, *others.get(&run.seed)?)));
             let (first, second): (Vec<Rto>, Vec<Rto>) =
-                runs.filter_map(|(one, two)| rto(one).zip(rto(two))).unzip();
+                runs.filter_map(|(first, second)| rto(first).zip(rto(second))).unzip();
             if first.is_empty() {
                 continue; // a service that only one of the designs has
             }

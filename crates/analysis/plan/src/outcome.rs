@@ -72,12 +72,13 @@ impl Outcome {
 
     /// Whether today's cluster may need changes, for which no plan has a price.
     pub fn may_change_production(&self) -> bool {
-        self.today.applications.iter().any(|it| it.production_gap.is_some())
+        self.today.applications.iter().any(|application| application.production_gap.is_some())
     }
 
     /// Whether the plan adds nothing, although today's cluster is not shown to meet the targets.
     pub fn rests_on_guess(&self) -> bool {
-        let adds_nothing = |plan: &Plan| plan.applications.iter().all(|it| it.is_unchanged);
+        let adds_nothing =
+            |plan: &Plan| plan.applications.iter().all(|application| application.is_unchanged);
         self.may_change_production() && self.plan.as_ref().is_some_and(adds_nothing)
     }
 }

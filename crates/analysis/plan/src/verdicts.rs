@@ -349,7 +349,9 @@ impl Judge<'_> {
         simulator: &mut Simulator<'_>,
     ) -> Result<Vec<Cell<'_>>, PlanError> {
         let computed = indexes.iter().map(|index| &self.part.computed[*index]);
-        let pairs = computed.clone().flat_map(|it| [it.disaster, it.simulated_as(Measure::Rto)]);
+        let pairs = computed
+            .clone()
+            .flat_map(|computed| [computed.disaster, computed.simulated_as(Measure::Rto)]);
         let figures = simulator.figures(step, self.part, &Vec::from_iter(pairs), seeds)?;
         Ok(Vec::from_iter(computed.zip(figures.chunks(2)).map(|(computed, pair)| {
             self.cell(computed, Figures { own: pair[0].clone(), of_rto: pair[1].clone() })
@@ -358,8 +360,8 @@ impl Judge<'_> {
 
     fn check_divergence(&self, cells: &[Cell<'_>]) -> Result<(), Stop> {
         let is_forbidden = !self.part.deployment.estate.options.allows_divergence;
-        let diverged = cells.iter().find(|it| it.figures.own.split_brain == Grade::Divergence);
-        let limited = cells.iter().find(|it| it.figures.own.split_brain_limit.is_some());
+        let diverged = cells.iter().find(|cell| cell.figures.own.split_brain == Grade::Divergence);
+        let limited = cells.iter().find(|cell| cell.figures.own.split_brain_limit.is_some());
         let Some(cell) = diverged.or(limited).filter(|_| is_forbidden) else { return Ok(()) };
         let mut rejection = self.rejection(TargetVerdict::Missed);
         if diverged.is_none() {
@@ -412,7 +414,8 @@ impl Judge<'_> {
             TargetVerdict::ProvisionallyMissed => is_last,
             TargetVerdict::Unknown | TargetVerdict::Missed | _ => true,
         };
-        let failed = cells.iter().filter(|it| fails(it.verdict)).max_by_key(|it| it.verdict);
+        let failed =
+            cells.iter().filter(|cell| fails(cell.verdict)).max_by_key(|cell| cell.verdict);
         let is_doubtful = failed.is_some() || cells.iter().any(|cell| self.is_doubtful(cell));
         let has_default_timeouts = self.part.deployment.setup.timeouts == Timeouts::Default;
         let may_defer = self.rule.may_defer && has_default_timeouts;
@@ -467,9 +470,10 @@ impl Judge<'_> {
         let added = computed.added(measure);
         let limit = self.part.limit(computed, measure).unwrap_or(SimDuration::MAX);
 
-        let better = own.thresholds(confidence).into_iter().filter(|it| it.verdict < verdict);
-        let least_target =
-            better.map(|it| it.from_s.0.saturating_add(added)).find(|it| limit < *it);
+        let better =
+            own.thresholds(confidence).into_iter().filter(|threshold| threshold.verdict < verdict);
+        let mut better_from = better.map(|threshold| threshold.from_s.0.saturating_add(added));
+        let least_target = better_from.find(|target| limit < *target);
         // No looser target helps a design whose recovery time is unknown.
         let rto_unknown_because = sample(figures, Measure::Rto).unmeasured();
         let never_returns = verdict == TargetVerdict::Unknown && rto_unknown_because.is_some();
@@ -494,7 +498,8 @@ impl Judge<'_> {
         rejection.target_s =
             Some(Seconds(self.part.targets.limit(measure, computed.disaster.class())));
         let phases = measured(self.rule, self.part, computed, figures, measure).phases;
-        rejection.longest_phase = phases.into_iter().max_by_key(|it| it.s).map(|it| it.name);
+        rejection.longest_phase =
+            phases.into_iter().max_by_key(|phase| phase.s).map(|phase| phase.name);
         let own_limit = Seconds(limit.saturating_sub(added));
         let reason = own.undecided_for(own_limit, confidence).or(rto_unknown_because);
         let unresolved = || (verdict == TargetVerdict::Unknown).then(below_resolution);

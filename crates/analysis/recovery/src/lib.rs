@@ -168,7 +168,10 @@ impl RecoveryModel {
         let sole_namenodes = finder.of_role("namenode").filter_map(|namenode| {
             let mut secondaries = finder.of_role("secondary-namenode");
             Some(SoleNameNode {
-                secondary: secondaries.find(|one| one.group == namenode.group)?.name.clone(),
+                secondary: secondaries
+                    .find(|secondary| secondary.group == namenode.group)?
+                    .name
+                    .clone(),
                 name: namenode.name.clone(),
                 host: namenode.host,
                 host_name: design.topology.hosts[namenode.host].name.clone(),

@@ -107,7 +107,7 @@ impl RecoveryModel {
             };
 
             // A backup that the standby cannot reach may still fill the cluster that returns.
-            let at_standby = standby.and_then(|it| self.restore_point(store, Some(it)));
+            let at_standby = standby.and_then(|cluster| self.restore_point(store, Some(cluster)));
             is_into_standby |= at_standby.is_some();
             let at_home = || {
                 self.restore_point(store, None)
@@ -200,9 +200,11 @@ impl RecoveryModel {
     /// A simulated backup job that the damage spares, unless some store has no copy at all.
     fn undescribed_backup(&self, service: &ServiceRecord) -> Option<&str> {
         let stores = self.copies.get(&service.name)?.stores.iter();
-        let lacking = stores.filter(|it| it.has_data && self.restore_point(it, None).is_none());
+        let lacking =
+            stores.filter(|store| store.has_data && self.restore_point(store, None).is_none());
         let jobs = lacking.map(|store| {
-            let is_described = self.volumes.backups.iter().any(|it| it.policy.covers(store.data));
+            let is_described =
+                self.volumes.backups.iter().any(|backup| backup.policy.covers(store.data));
             let is_spared = self.failure.damage != Some(DataDamage::Credentials);
             store.backup_job().filter(|_| is_spared && !is_described)
         });

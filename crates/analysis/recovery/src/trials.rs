@@ -78,7 +78,8 @@ impl Symptom {
 /// When automatic recovery has had its time, or else the end of the run.
 fn repair_time(record: &Record) -> SimTime {
     let faults = record.faults.iter().filter_map(|fault| fault.until.or(fault.at));
-    let outages = record.services.iter().filter_map(|one| Some(worst_outage(&one.measure)?.from));
+    let outages =
+        record.services.iter().filter_map(|service| Some(worst_outage(&service.measure)?.from));
     let last = faults.chain(outages).chain(switched_at(record)).max();
     last.map_or(record.ended_at, |last| record.ended_at.min(last + AUTOMATIC))
 }
@@ -134,8 +135,9 @@ impl<'a> Trials<'a> {
 
         let is_gone = |holder: &ProcessSpec| lost.contains_key(&holder.host);
         let stores = self.model.copies.values().flat_map(|copies| &copies.stores);
-        let is_lost_primary = |it: &ProcessSpec| is_gone(it) && primaries.contains(&it.name);
-        let lagging = stores.clone().filter(|it| it.home().holders().any(is_lost_primary));
+        let is_lost_primary =
+            |holder: &ProcessSpec| is_gone(holder) && primaries.contains(&holder.name);
+        let lagging = stores.clone().filter(|store| store.home().holders().any(is_lost_primary));
         record.evidence.repairs.lagging = lagging.map(Store::name).collect();
 
         let stranded = stores.filter(|store| {
@@ -163,7 +165,9 @@ impl<'a> Trials<'a> {
         record: &'r Record,
     ) -> impl Iterator<Item = (&'a Fault, &'r FaultRecord)> + use<'a, 'r> {
         let faults = self.scenario.faults.iter().zip(&record.faults);
-        faults.filter(|(it, run)| it.kind == Kind::PowerLoss && is_lasting(it) && run.at.is_some())
+        faults.filter(|(fault, run)| {
+            fault.kind == Kind::PowerLoss && is_lasting(fault) && run.at.is_some()
+        })
     }
 
     fn hosts_hit(&self, fault: &Fault, run: &FaultRecord) -> BTreeSet<usize> {
@@ -196,7 +200,8 @@ impl<'a> Trials<'a> {
             Fault { name, kind, target, ..fault.clone() }
         }));
 
-        let last = record.faults.iter().filter_map(|it| it.at).max().unwrap_or(record.ended_at);
+        let last =
+            record.faults.iter().filter_map(|fault| fault.at).max().unwrap_or(record.ended_at);
         let last_after = last.since_start().saturating_sub(self.scenario.run.warm_up);
         let wiped = Sequel { added, ..Sequel::until(last_after + SimDuration::from_secs(1)) };
         (self.repeat)(&wiped).map(|run| run.destroyed_data()).unwrap_or_default()

@@ -43,7 +43,10 @@ impl Objectives {
     pub fn by(scenario: &Scenario) -> Objectives {
         let service = scenario.loads.first().map_or("", |load| load.service.as_str());
         // Write latency is measured in a run of its own.
-        let of_runs = scenario.objectives.iter().filter(|one| one.measure != Measure::WriteLatency);
+        let of_runs = scenario
+            .objectives
+            .iter()
+            .filter(|objective| objective.measure != Measure::WriteLatency);
         Objectives { objectives: of_runs.cloned().collect(), service: service.to_owned() }
     }
 
@@ -58,7 +61,8 @@ impl Objectives {
     pub(crate) fn apply_to(&self, record: &mut Record) {
         // Objectives at the service level accept a service that is up but has not fully recovered.
         if self.objectives.iter().any(|objective| objective.measure == Measure::ServiceRto) {
-            let up = record.services.iter().filter(|one| !record.service_level(one).is_down());
+            let up =
+                record.services.iter().filter(|service| !record.service_level(service).is_down());
             let accepted = Vec::from_iter(up.filter_map(crate::server_state::still_degraded));
             record.gaps.retain(|gap| !accepted.contains(gap));
         }
@@ -137,114 +141,204 @@ enum Evaluation {
     Limited(String),
 }
 
+/// The value of a measure in one run, in nanoseconds if it is a duration. `None` is censored.
+type Observed<'a> = (Option<u64>, &'a Record);
+
+/// One objective, and the runs on which it is checked.
+struct Check<'a> {
+    objective: &'a Objective,
+    default_service: &'a str,
+    scope: Scope,
+    records: &'a [Record],
+    /// The runs that have the measure, in ascending order with censored values last.
+    runs: Vec<Observed<'a>>,
+}
+
 fn evaluate(
     objective: &Objective,
     default_service: &str,
     records: &[Record],
     scope: Scope,
 ) -> Evaluation {
-    let Objective { measure, bound, statistic, .. } = *objective;
-    let seen = |record| Some((value(record, objective, default_service)?, record));
-    let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
-    // Ascending, with censored values last.
+    let observe = |record| Some((value(record, objective, default_service)?, record));
+    let mut runs: Vec<_> = records.iter().filter_map(observe).collect();
     runs.sort_by_key(|(value, _)| (value.is_none(), *value));
     let unmeasured =
         records.iter().find_map(|record| record.why_unmeasured(objective, default_service));
-    let Some(longest) = runs.last() else {
-        let absent = match measure.is_of_copies() {
+    if runs.is_empty() {
+        let absent = match objective.measure.is_of_copies() {
             true => "no such asynchronous copy had a write to copy",
             false => "no run produced this measurement",
         };
         return Evaluation::Inconclusive(unmeasured.unwrap_or(absent));
-    };
-    let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
-    let ((value, record), is_conclusive) = match statistic {
-        Statistic::Each => {
-            (*runs.iter().rfind(|(value, _)| !bound.holds(*value)).unwrap_or(longest), true)
+    }
+
+    let check = Check { objective, default_service, scope, records, runs };
+    let ((value, record), is_conclusive) = check.statistic();
+    if scope == Scope::Design && !is_conclusive {
+        return Evaluation::Inconclusive("too few runs");
+    }
+    if !objective.bound.holds(value) {
+        return Evaluation::Missed { measured: check.describe_miss(value), at: record.ended_at };
+    }
+
+    // The runs meet the bound, which counts only if they can have understated nothing.
+    if let Some(reason) = check.doubt() {
+        return Evaluation::Inconclusive(reason);
+    }
+    if let Some(limit) = records.iter().find_map(|record| record.limit_hiding(objective, value?)) {
+        return Evaluation::Limited(limit.to_string());
+    }
+    let unmeasured = unmeasured.filter(|_| objective.bound.high.is_some());
+    unmeasured.map_or(Evaluation::Met, Evaluation::Inconclusive)
+}
+
+impl<'a> Check<'a> {
+    fn worst(&self) -> Observed<'a> {
+        *self.runs.last().expect("some run has the measure")
+    }
+
+    /// The statistic with a run that shows it, and whether the runs suffice to compare it with the
+    /// bound.
+    fn statistic(&self) -> (Observed<'a>, bool) {
+        let Check { objective, runs, .. } = self;
+        let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
+        match objective.statistic {
+            Statistic::Each => {
+                let miss = runs.iter().rfind(|(value, _)| !objective.bound.holds(*value));
+                (miss.copied().unwrap_or(self.worst()), true)
+            }
+            Statistic::Mean => {
+                let (mean, is_conclusive) = mean(&values, objective.bound);
+                ((mean, runs[0].1), is_conclusive)
+            }
+            Statistic::Quantile(thousandths) => {
+                let level = Level::thousandths(thousandths);
+                let is_conclusive = is_quantile_conclusive(&values, level, objective.bound);
+                (runs[level.rank(runs.len())], is_conclusive)
+            }
         }
-        Statistic::Mean => {
-            let (mean, is_conclusive) = mean(&values, bound);
-            ((mean, runs[0].1), is_conclusive)
+    }
+
+    fn describe_miss(&self, value: Option<u64>) -> String {
+        let (_, worst_run) = self.worst();
+        match value {
+            None if is_missed_by_old_data(self.objective, worst_run) => {
+                "a loss of data that existed before the run".to_owned()
+            }
+            None if self.objective.measure.is_of_copies() => {
+                "no limit, because a copy stalled or skipped writes".to_owned()
+            }
+            Some(_) | None => format_value(self.objective.measure, value),
         }
-        Statistic::Quantile(thousandths) => {
-            let level = Level::thousandths(thousandths);
-            (runs[level.rank(runs.len())], is_quantile_conclusive(&values, level, bound))
-        }
-    };
-    let is_loss =
-        matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::PartialWrites);
-    let mut losses = records.iter().flat_map(|record| &record.services);
-    let unaudited = |service: &ServiceRecord| {
-        applies_to(objective, service)
-            && service.measure.loss.is_some_and(|loss| loss.rpo.is_none())
-    };
-    let is_cut_short =
-        |measured: &Measurement<'_>| is_lower_bound(objective, default_service, measured.service);
-    let is_subject = |measured: &Measurement<'_>| {
-        measured.service.name == objective.service.as_deref().unwrap_or(default_service)
-    };
-    let is_split = |measured: &Measurement<'_>| {
-        let merged_rto = measured.measure.merged_rto();
-        matches!(measure, Measure::Rto | Measure::ServiceRto)
-            && is_subject(measured)
-            && merged_rto.is_some_and(|span| !bound.holds(Some(span.as_nanos())))
-    };
-    let is_too_sparse = |measured: &Measurement<'_>| {
-        let hides_miss = |gap: SimDuration| {
-            measured.measure.outage_threshold < gap && bound.high < Some(gap.as_nanos())
-        };
-        measure == Measure::ServiceRto
-            && is_subject(measured)
-            && measured.measure.resolution.is_none_or(hides_miss)
-    };
-    let lacks_evidence = |record: &Record| {
-        let name = objective.service.as_deref().unwrap_or(default_service);
-        let service = record.services.iter().find(|service| service.name == name);
-        service.is_some_and(|service| record.missing_evidence(service).is_some())
-    };
-    let ends_within_cycle = |record| copies_of(record, objective).any(|lag| lag.is_lower_bound);
-    let limit = records.iter().find_map(|record| record.limit_hiding(objective, value?));
-    match bound.holds(value) {
-        _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
-        false if value.is_none() && is_missed_by_old_data(objective, longest.1) => {
-            let measured = "a loss of data that existed before the run".to_owned();
-            Evaluation::Missed { measured, at: record.ended_at }
-        }
-        false if value.is_none() && measure.is_of_copies() => {
-            let measured = "no limit, because a copy stalled or skipped writes".to_owned();
-            Evaluation::Missed { measured, at: record.ended_at }
-        }
-        false => Evaluation::Missed { measured: format_value(measure, value), at: record.ended_at },
-        true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
-            Evaluation::Inconclusive("some acknowledged writes could not be read back")
-        }
-        true if scope == Scope::Design && records.iter().any(Record::faults_were_ineffective) => {
-            Evaluation::Inconclusive(
-                "in some runs faults were skipped or mistimed, or operator commands failed",
-            )
-        }
-        true if may_exceed(objective, is_cut_short, &runs, scope) => Evaluation::Inconclusive(
-            "the value is only a lower bound; a longer run would measure more",
-        ),
-        true if may_exceed(objective, is_too_sparse, &runs, scope) => Evaluation::Inconclusive(
-            "a longer outage would fit between two requests; increase the request rate",
-        ),
-        true if may_exceed(objective, is_split, &runs, scope) => Evaluation::Inconclusive(
-            "no request succeeded between two outages; increase the request rate or run.stability",
-        ),
-        true if bound.high.is_some()
-            && counts_outages(measure)
-            && records.iter().any(lacks_evidence) =>
+    }
+
+    /// Why the runs may understate the measure, if they may.
+    fn doubt(&self) -> Option<&'static str> {
+        let Check { objective, records, .. } = *self;
+        let has_upper_bound = objective.bound.high.is_some();
+        let ends_within_cycle = |record| copies_of(record, objective).any(|lag| lag.is_lower_bound);
+
+        if has_upper_bound && self.has_unaudited_writes() {
+            Some("some acknowledged writes could not be read back")
+        } else if self.scope == Scope::Design && records.iter().any(Record::faults_were_ineffective)
         {
-            Evaluation::Inconclusive("the service may have been down for longer than the run shows")
+            Some("in some runs faults were skipped or mistimed, or operator commands failed")
+        } else if self.may_exceed(Check::is_cut_short) {
+            Some("the value is only a lower bound; a longer run would measure more")
+        } else if self.may_exceed(Check::is_too_sparse) {
+            Some("a longer outage would fit between two requests; increase the request rate")
+        } else if self.may_exceed(Check::is_split) {
+            Some(
+                "no request succeeded between two outages; increase the request rate or \
+                 run.stability",
+            )
+        } else if has_upper_bound && self.lacks_evidence_of_outages() {
+            Some("the service may have been down for longer than the run shows")
+        } else if has_upper_bound && records.iter().any(ends_within_cycle) {
+            Some("the run ended within a copy's cycle; increase run.horizon")
+        } else {
+            None
         }
-        true if bound.high.is_some() && records.iter().any(ends_within_cycle) => {
-            Evaluation::Inconclusive("the run ended within a copy's cycle; increase run.horizon")
+    }
+
+    fn is_subject(&self, service: &ServiceRecord) -> bool {
+        service.name == self.objective.service.as_deref().unwrap_or(self.default_service)
+    }
+
+    fn has_unaudited_writes(&self) -> bool {
+        let counts_losses = matches!(
+            self.objective.measure,
+            Measure::LostAcked | Measure::LostBytes | Measure::PartialWrites
+        );
+        let services = self.records.iter().flat_map(|record| &record.services);
+        let covered = services.filter(|service| applies_to(self.objective, service));
+        let mut losses = covered.filter_map(|service| service.measure.loss);
+        counts_losses && losses.any(|loss| loss.rpo.is_none())
+    }
+
+    fn lacks_evidence_of_outages(&self) -> bool {
+        let lacks_evidence = |record: &Record| {
+            let subject = record.services.iter().find(|service| self.is_subject(service));
+            subject.is_some_and(|service| record.missing_evidence(service).is_some())
+        };
+        counts_outages(self.objective.measure) && self.records.iter().any(lacks_evidence)
+    }
+
+    /// Whether the value is limited by the run's length: the service never recovered, or the loss
+    /// reaches back to the first write.
+    fn is_cut_short(&self, Measurement { service, measure, .. }: &Measurement<'_>) -> bool {
+        if self.objective.measure == Measure::Rpo {
+            return applies_to(self.objective, service)
+                && measure.loss.is_some_and(|loss| loss.rpo_at_least);
         }
-        true if let Some(limit) = limit => Evaluation::Limited(limit.reason.english.clone()),
-        true => unmeasured
-            .filter(|_| bound.high.is_some())
-            .map_or(Evaluation::Met, Evaluation::Inconclusive),
+        let grows_while_down = matches!(
+            self.objective.measure,
+            Measure::Unavailable | Measure::AckGap | Measure::Failed | Measure::Unknown
+        );
+        grows_while_down && self.is_subject(service) && measure.rto.censored()
+    }
+
+    /// Whether an outage that misses the bound fits between two requests.
+    fn is_too_sparse(&self, Measurement { service, measure, .. }: &Measurement<'_>) -> bool {
+        let hides_miss = |gap: SimDuration| {
+            measure.outage_threshold < gap && self.objective.bound.high < Some(gap.as_nanos())
+        };
+        self.objective.measure == Measure::ServiceRto
+            && self.is_subject(service)
+            && measure.resolution.is_none_or(hides_miss)
+    }
+
+    /// Whether two outages that may be one miss the bound together.
+    fn is_split(&self, Measurement { service, measure, .. }: &Measurement<'_>) -> bool {
+        let misses = |span: SimDuration| !self.objective.bound.holds(Some(span.as_nanos()));
+        matches!(self.objective.measure, Measure::Rto | Measure::ServiceRto)
+            && self.is_subject(service)
+            && measure.merged_rto().is_some_and(misses)
+    }
+
+    /// Whether an upper bound could be missed, given that some runs understate their value.
+    fn may_exceed(&self, understates: fn(&Self, &Measurement<'_>) -> bool) -> bool {
+        let Check { objective, runs, .. } = self;
+        if objective.bound.high.is_none() {
+            return false;
+        }
+        let is_exact = |run: &Record| {
+            !run.measurements(level_of(objective.measure))
+                .any(|service| understates(self, &service))
+        };
+        let Statistic::Quantile(thousandths) = objective.statistic else {
+            return !runs.iter().all(|(_, run)| is_exact(run));
+        };
+
+        // A quantile can bear some such runs, if they count as censored.
+        let exact = runs.iter().filter(|(_, run)| is_exact(run));
+        let mut at_most: Vec<Option<u64>> = exact.map(|(value, _)| *value).collect();
+        at_most.resize(runs.len(), None);
+        let level = Level::thousandths(thousandths);
+        !objective.bound.holds(at_most[level.rank(runs.len())])
+            || self.scope == Scope::Design
+                && !is_quantile_conclusive(&at_most, level, objective.bound)
     }
 }
 
@@ -274,43 +368,6 @@ fn is_missed_by_old_data(objective: &Objective, record: &Record) -> bool {
 
 fn applies_to(objective: &Objective, service: &ServiceRecord) -> bool {
     objective.service.as_ref().is_none_or(|name| *name == service.name)
-}
-
-/// Whether an upper bound could be missed, given that some runs understate their value.
-fn may_exceed(
-    objective: &Objective,
-    understates: impl Fn(&Measurement<'_>) -> bool,
-    runs: &[(Option<u64>, &Record)],
-    scope: Scope,
-) -> bool {
-    if objective.bound.high.is_none() {
-        return false;
-    }
-    let rto_level = level_of(objective.measure);
-    let is_exact = |run: &Record| !run.measurements(rto_level).any(|service| understates(&service));
-    let Statistic::Quantile(thousandths) = objective.statistic else {
-        return !runs.iter().all(|(_, run)| is_exact(run));
-    };
-    let exact = runs.iter().filter(|(_, run)| is_exact(run));
-    let mut at_most: Vec<Option<u64>> = exact.map(|(value, _)| *value).collect();
-    at_most.resize(runs.len(), None);
-    let level = Level::thousandths(thousandths);
-    !objective.bound.holds(at_most[level.rank(runs.len())])
-        || scope == Scope::Design && !is_quantile_conclusive(&at_most, level, objective.bound)
-}
-
-/// Whether the value is limited by the run's length: the service never recovered, or the loss
-/// reaches back to the first write.
-fn is_lower_bound(objective: &Objective, default_service: &str, service: &ServiceRecord) -> bool {
-    if objective.measure == Measure::Rpo {
-        return applies_to(objective, service)
-            && service.measure.loss.is_some_and(|loss| loss.rpo_at_least);
-    }
-    matches!(
-        objective.measure,
-        Measure::Unavailable | Measure::AckGap | Measure::Failed | Measure::Unknown
-    ) && service.name == objective.service.as_deref().unwrap_or(default_service)
-        && service.measure.rto.censored()
 }
 
 /// Returns whether the value is below, within or above the bound.

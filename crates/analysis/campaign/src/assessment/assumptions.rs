@@ -70,7 +70,8 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
     let mut damages = cells.clone().filter_map(|(_, model)| model.as_ref()?.failure.damage);
     let has_ransomware = damages.any(|damage| damage == hadr_scenario::DataDamage::Credentials);
     let copies = cells.flat_map(|(_, model)| model).flat_map(|model| model.copies.values());
-    let intervals = copies.filter_map(|it| it.remote.map(|copy| copy.interval).or(it.snapshot));
+    let intervals =
+        copies.filter_map(|copies| copies.remote.map(|copy| copy.interval).or(copies.snapshot));
     let times = design.recovery_with(&inputs.prices.recovery);
     let durations = [
         ("runbook", operators.max()),
@@ -107,11 +108,13 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
 pub(super) fn list(study: &Study<'_>, inputs: &Inputs, found: &Assessment) -> Vec<Assumption> {
     let by_design =
         Vec::from_iter((0..study.designs.len()).map(|at| of_design(study, inputs, found, at)));
-    let is_shared = |one: &&Assumption| by_design.iter().all(|own| own.contains(one));
+    let is_shared = |assumption: &&Assumption| by_design.iter().all(|own| own.contains(assumption));
     let mut all = Vec::from_iter(by_design.iter().take(1).flatten().filter(is_shared).cloned());
     for (design, own) in study.designs.iter().zip(&by_design) {
-        let own = own.iter().filter(|one| !is_shared(one));
-        all.extend(own.map(|one| Assumption { subject: Some(design.name.clone()), ..*one }));
+        let own = own.iter().filter(|assumption| !is_shared(assumption));
+        all.extend(
+            own.map(|assumption| Assumption { subject: Some(design.name.clone()), ..*assumption }),
+        );
     }
     all.extend(found.cells.iter().filter_map(frequency));
     all.dedup();

@@ -125,6 +125,38 @@ fn permanent_losses(cell: &CellAssessment) -> RunCount {
     cell.figures().map(|figures| figures.permanent_losses).unwrap_or_default()
 }
 
+/// The assessed cells of one design whose disaster has a frequency, with its occurrences a year.
+struct RatedCells<'a>(Vec<(&'a CellAssessment, f64)>);
+
+impl<'a> RatedCells<'a> {
+    fn among(cells: &[&'a CellAssessment]) -> RatedCells<'a> {
+        let assessed = cells.iter().filter(|cell| cell.status == CellStatus::Assessed);
+        RatedCells(assessed.filter_map(|cell| Some((*cell, cell.per_year?))).collect())
+    }
+
+    /// The expected sum of a time over a year. `None` if no disaster has a frequency.
+    fn annual(&self, time_in: fn(&CellAssessment) -> Seconds) -> Option<Seconds> {
+        let parts = self.0.iter().map(|(cell, per_year)| times(time_in(cell).0, *per_year));
+        parts.reduce(SimDuration::saturating_add).map(|sum| Seconds(sum.min(YEAR)))
+    }
+
+    fn permanent_losses_a_year(&self) -> f64 {
+        let share = |RunCount { runs, of }| float(runs) / float(of.max(1));
+        self.0.iter().map(|(cell, per_year)| per_year * share(permanent_losses(cell))).sum()
+    }
+
+    /// The cell that adds most to the annual downtime, unless there is none.
+    fn main_cause(&self) -> Option<&'a CellAssessment> {
+        let causes = self.0.iter().filter(|(cell, _)| !cell.judged().downtime.0.is_zero());
+        let main = causes.max_by_key(|(cell, per_year)| times(cell.judged().downtime.0, *per_year));
+        main.map(|(cell, _)| *cell)
+    }
+
+    fn has_unknown_rto(&self) -> bool {
+        self.0.iter().any(|(cell, _)| cell.rto().is_some_and(|rto| rto.s.is_none()))
+    }
+}
+
 fn by_class<'a>(
     cells: impl Iterator<Item = &'a CellAssessment>,
     confidence: Confidence,
@@ -195,60 +227,52 @@ impl DesignAssessment {
         (cost, cost_parts): (AnnualCost, CostParts),
         confidence: Confidence,
     ) -> DesignAssessment {
-        let own =
-            Vec::from_iter(cells.iter().filter(|cell| cell.architecture == self.architecture));
-        let assessed = || own.iter().filter(|cell| cell.status == CellStatus::Assessed);
-        let rated = || assessed().filter_map(|cell| Some((cell, cell.per_year?)));
-        let annual = |of: fn(&CellAssessment) -> Seconds| {
-            let parts = rated().map(|(cell, rate)| times(of(cell).0, rate));
-            parts.reduce(SimDuration::saturating_add).map(|sum| sum.min(YEAR))
-        };
-        let downtime =
-            annual(|cell| Seconds(cell.figures().map(|all| all.downtime).unwrap_or_default()));
+        let own = cells.iter().filter(|cell| cell.architecture == self.architecture);
+        let own = Vec::from_iter(own);
+        let classes = by_class(own.iter().copied(), confidence);
+        let rated = RatedCells::among(&own);
 
-        let share = |RunCount { runs, of }| float(runs) / float(of.max(1));
-        let losses: f64 = rated().map(|(cell, rate)| rate * share(permanent_losses(cell))).sum();
+        // An unknown RTO makes the annual downtime a lower bound, which gives no availability.
+        let availability = |downtime: Option<Seconds>, rto: fn(&ClassFigures) -> Figure| {
+            let is_known = classes.iter().all(|figures| rto(figures).s.is_some());
+            downtime.filter(|_| is_known).map(|downtime| available_ppm(downtime.0))
+        };
+        let downtime = rated
+            .annual(|cell| Seconds(cell.figures().map(|all| all.downtime).unwrap_or_default()));
+        let headline_downtime = rated.annual(|cell| cell.judged().downtime);
+        let headline = DesignHeadline {
+            annual_downtime_s: headline_downtime,
+            downtime_margin_s: rated
+                .annual(|cell| cell.judged().downtime_margin)
+                .unwrap_or_default(),
+            availability_ppm: availability(headline_downtime, |figures| figures.rto_tail),
+            tier: tier::of(&classes, |figures| figures.rto_tail),
+        };
+
         let permanent = Vec::from_iter(own.iter().filter(|cell| 0 < permanent_losses(cell).runs));
-        let is_loss_rated = downtime.is_some() && (permanent.is_empty() || 0.0 < losses);
+        let loss_rate = rated.permanent_losses_a_year();
+        // If only disasters without a frequency lose the data, a chance of zero would mislead.
+        let is_loss_rated = downtime.is_some() && (permanent.is_empty() || 0.0 < loss_rate);
+        let protected_again = own.iter().filter_map(|cell| cell.aftermath().protected_again).max();
+
         self.objectives.extend(cost.line_carries_percent.map(|percent| UnmetObjective {
             class: None,
             disaster: None,
             text: format!("its slowest link carries only {percent} % of the daily change"),
             undecided: false,
         }));
-
-        let classes = by_class(own.iter().copied(), confidence);
-        let is_unknown = |rto: fn(&ClassFigures) -> Figure| {
-            classes.iter().any(|figures| rto(figures).s.is_none())
-        };
-        let headline_downtime = annual(|cell| cell.judged().downtime);
-        let headline = DesignHeadline {
-            annual_downtime_s: headline_downtime.map(Seconds),
-            downtime_margin_s: Seconds(
-                annual(|cell| cell.judged().downtime_margin).unwrap_or_default(),
-            ),
-            availability_ppm: headline_downtime
-                .filter(|_| !is_unknown(|figures| figures.rto_tail))
-                .map(available_ppm),
-            tier: tier::of(&classes, |figures| figures.rto_tail),
-        };
-        let availability_ppm = downtime.filter(|_| !is_unknown(|one| one.rto)).map(available_ppm);
-        let causes = rated().filter(|(cell, _)| !cell.judged().downtime.0.is_zero());
-        let main_cause = causes.max_by_key(|(cell, rate)| times(cell.judged().downtime.0, *rate));
-        let protected_again = own.iter().filter_map(|cell| cell.aftermath().protected_again).max();
         DesignAssessment {
             site_loss: classes.iter().find(|figures| figures.class.is_site_level()).cloned(),
             tier: tier::of(&classes, |figures| figures.rto),
             headline,
-            main_downtime_cause: main_cause.map(|(cell, _)| cell.disaster.clone()),
+            main_downtime_cause: rated.main_cause().map(|cell| cell.disaster.clone()),
             protected_again,
             is_slow_to_protect: protected_again.is_some_and(|time| !time.meets(UNPROTECTED_MAX)),
+            annual_downtime_s: downtime,
+            availability_ppm: availability(downtime, |figures| figures.rto),
             classes,
-            annual_downtime_s: downtime.map(Seconds),
-            availability_ppm,
-            downtime_at_least: rated()
-                .any(|(cell, ..)| cell.rto().is_some_and(|rto| rto.s.is_none())),
-            permanent_loss_probability: is_loss_rated.then(|| at_least_once(losses)),
+            downtime_at_least: rated.has_unknown_rto(),
+            permanent_loss_probability: is_loss_rated.then(|| at_least_once(loss_rate)),
             permanent_loss_disasters: permanent.iter().map(|cell| cell.disaster.clone()).collect(),
             annual_cost: cost.a_year,
             cost_parts,

@@ -119,7 +119,8 @@ pub fn assess_study<E>(
 
         let inputs = study.inputs(&cases);
         let designs = study.designs.iter().zip(&latencies);
-        let observed = designs.map(|(it, latency)| study.observe(it, latency, &simulated, &cases));
+        let observed =
+            designs.map(|(design, latency)| study.observe(design, latency, &simulated, &cases));
         let observed = Vec::from_iter(observed);
         let cells = study.cells(&inputs, &cases);
         let interim = study.assess(&inputs, cells.clone(), &observed, max_runs);
@@ -253,6 +254,32 @@ impl Study<'_> {
         .with_latencies(latencies)
     }
 
+    /// A tier describes disaster recovery, so short figures alone do not earn one.
+    fn with_earned_tier<'a>(
+        &self,
+        mut assessed: DesignAssessment,
+        design: &Scenario,
+        volumes: &Volumes,
+        cells: impl Iterator<Item = (&'a CellAssessment, &'a Option<RecoveryModel>)>,
+    ) -> DesignAssessment {
+        let has_remote_backup = volumes.backups.iter().any(|backup| backup.link.is_some());
+        let has_second_site = 1 < data_sites(design, self.prices).len() || has_remote_backup;
+
+        let own =
+            cells.filter(|(cell, _)| cell.architecture == design.name && cell.rpo().is_some());
+        let mut models = own.filter_map(|(_, model)| model.as_ref());
+        // Neither waiting for a site to return nor losing a standby tests a recovery.
+        let is_recovery_tested = models.any(|model| model.loses_site() && model.loses_serving_site);
+
+        if !has_second_site {
+            assessed.tier = assessed.site_loss.as_ref().map(|_| 0);
+            assessed.headline.tier = assessed.tier;
+        } else if !is_recovery_tested {
+            (assessed.tier, assessed.headline.tier) = (None, None);
+        }
+        assessed
+    }
+
     #[expect(clippy::float_arithmetic, reason = "frequencies are scaled by a factor")]
     fn assess(
         &self,
@@ -264,27 +291,17 @@ impl Study<'_> {
         for cell in &mut cells {
             cell.per_year = cell.per_year.map(|rate| rate * inputs.frequency_factor);
         }
+
         let designs = self.designs.iter().zip(observed).zip(&inputs.volumes);
         let designs = Vec::from_iter(designs.map(|((design, observed), volumes)| {
             let cost = itemized_cost(design, &inputs.prices, volumes);
-            let mut found =
+            let assessed =
                 observed.clone().with_figures(&cells, volumes, cost, self.targets.confidence);
-            // Neither waiting for a site to return nor losing a standby is disaster recovery.
-            let mut own = cells
-                .iter()
-                .zip(&inputs.models)
-                .filter(|(cell, _)| cell.architecture == design.name && cell.rpo().is_some());
-            let tests_recovery = |it: &RecoveryModel| it.loses_site() && it.loses_serving_site;
-            let has_remote_backup = volumes.backups.iter().any(|backup| backup.link.is_some());
-            if data_sites(design, self.prices).len() < 2 && !has_remote_backup {
-                found.tier = found.site_loss.as_ref().map(|_| 0);
-                found.headline.tier = found.tier;
-            } else if !own.any(|(_, model)| model.as_ref().is_some_and(tests_recovery)) {
-                (found.tier, found.headline.tier) = (None, None);
-            }
-            found
+            self.with_earned_tier(assessed, design, volumes, cells.iter().zip(&inputs.models))
         }));
-        let classes = designs.iter().flat_map(|design| &design.classes).map(|one| one.class);
+
+        let classes =
+            designs.iter().flat_map(|design| &design.classes).map(|figures| figures.class);
         let classes = Vec::from_iter(BTreeSet::from_iter(classes));
         let has_objectives = self.designs.iter().any(|design| !design.objectives.is_empty());
         let mut assessment = Assessment {
@@ -309,6 +326,7 @@ impl Study<'_> {
             cells,
             designs,
         };
+
         assessment.restore_limits = recommend::restore_limits(&assessment);
         assessment.recommendation = recommend::answer(&assessment, max_runs);
         assessment

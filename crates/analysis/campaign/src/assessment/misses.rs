@@ -168,7 +168,8 @@ fn in_class(design: &DesignAssessment, assessment: &Assessment, class: FailureCl
         misses.max_by_key(|miss| (miss.verdict, miss.permanent_loss, miss.value)).cloned()
     });
 
-    let objectives = design.objectives.iter().filter(|one| one.class.is_none_or(|of| of == class));
+    let objectives =
+        design.objectives.iter().filter(|objective| objective.class.is_none_or(|of| of == class));
     let objectives = objectives.map(|objective| {
         let verdict =
             if objective.undecided { TargetVerdict::Unknown } else { TargetVerdict::Missed };
