@@ -2,7 +2,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>hadr</groupId>
   <artifactId>hadr</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <description>Runs ZooKeeper and Curator programs in the hadr simulator.</description>
   <licenses>
     <license>
