@@ -9,6 +9,7 @@ use std::path::Path;
 use clap::{Arg, ArgAction, ArgMatches};
 use hadr_core::model::Registry;
 use hadr_core::model::programs::{self, EXTERNAL_ROLE};
+use hadr_external::identity::is_only_placeholders;
 use hadr_external::keys::PROGRAM;
 use hadr_report::command_line::{PROGRAM_FLAGS, shell_join};
 use hadr_scenario::Scenario;
@@ -51,8 +52,8 @@ fn parse(text: &str) -> Result<(&str, Vec<String>), &'static str> {
     if words.is_empty() { Err("the command is empty") } else { Ok((name, words)) }
 }
 
-/// The command for printing. Any value may be a secret, so only files, modules, classes and the
-/// names of flags and system properties are shown.
+/// The command for printing. Any value may be a secret, so only files, modules, classes, hadr's
+/// placeholders and the names of flags and system properties are shown.
 fn without_secrets(words: &[String]) -> String {
     let is_flag = |word: &str| {
         let name = word.strip_prefix("--").or(word.strip_prefix('-').filter(|it| it.len() == 1));
@@ -64,6 +65,9 @@ fn without_secrets(words: &[String]) -> String {
         Path::new(word).exists() || std::env::split_paths(paths).all(|path| path.exists())
     };
     let is_property = |word: &str| word.starts_with("-D");
+    let is_variable = |word: &str| {
+        !word.is_empty() && word.chars().all(|letter| letter.is_ascii_uppercase() || letter == '_')
+    };
     let launcher = words.iter().position(|word| word == JAVA_LAUNCHER);
     let java_program = launcher.map_or(0..0, |start| {
         let options = words[start + 1..].iter().take_while(|word| word.starts_with('-')).count();
@@ -75,8 +79,12 @@ fn without_secrets(words: &[String]) -> String {
         match word.split_once('=') {
             _ if is_program || word == "-cp" || is_flag(word) || is_files(word) => word.clone(),
             Some((name, value)) if is_flag(name) || is_property(name) => {
-                format!("{name}={}", if Path::new(value).exists() { value } else { REDACTED })
+                let is_shown = Path::new(value).exists() || is_only_placeholders(value);
+                format!("{name}={}", if is_shown { value } else { REDACTED })
             }
+            // Any other word with an equals sign may be a secret as a whole, such as Base64.
+            Some((name, value)) if is_variable(name) && is_only_placeholders(value) => word.clone(),
+            None if is_only_placeholders(word) => word.clone(),
             Some(_) | None => REDACTED.to_string(),
         }
     });
@@ -135,6 +143,27 @@ mod tests {
         let shown = without_secrets(&shlex::split(command).unwrap());
         let expected = command.replace("=1", "=[redacted]").replace(" k3y", " [redacted]");
         assert_eq!(shlex::split(&shown), shlex::split(&expected));
+    }
+
+    #[test]
+    fn placeholders_are_shown_unless_they_are_part_of_a_value() {
+        let shown = |command: &str| {
+            shlex::split(&without_secrets(&shlex::split(command).unwrap())).unwrap().join(" ")
+        };
+        for command in [
+            "ctl --id {hadr.number} {hadr.name}",
+            "ctl --id={hadr.name}{hadr.number}",
+            "java -Dnode.id={hadr.number}",
+            "env NODE_ID={hadr.number} Cargo.toml",
+        ] {
+            assert_eq!(shown(command), command);
+        }
+        for value in ["x{hadr.number}", "{hadr.name}:x", "{hadr.x}", "{hadr.{hadr.name}number}"] {
+            assert_eq!(shown(&format!("ctl {value}")), "ctl [redacted]");
+            assert_eq!(shown(&format!("ctl --id={value}")), "ctl --id=[redacted]");
+            assert_eq!(shown(&format!("env ID={value}")), "env [redacted]");
+        }
+        assert_eq!(shown("ctl a:x@b={hadr.name}"), "ctl [redacted]");
     }
 
     #[test]

@@ -19,6 +19,12 @@ pub const ADVICE: &str = "all copies get the same arguments, files and environme
                           its own ID or file, put {hadr.name} or {hadr.number} in the program's \
                           arguments, which hadr replaces with values such as ctl2 and 2";
 
+/// Whether `value` consists of hadr's placeholders alone, so that it holds nothing of the user's.
+pub fn is_only_placeholders(value: &str) -> bool {
+    let mut between = value.split(NAME).flat_map(|part| part.split(NUMBER));
+    !value.is_empty() && between.all(str::is_empty)
+}
+
 /// The command of one copy. Copies are numbered from 1.
 pub(crate) fn own_command(command: &[String], name: &str, number: usize) -> Arc<[String]> {
     let number = number.to_string();
