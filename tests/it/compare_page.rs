@@ -226,7 +226,7 @@ fn page_and_command_line_recommend_the_same() {
     let seen = probe(&folder.read("out/report.html"), &script);
     for (index, pick) in picks.into_iter().enumerate() {
         assert_eq!(seen[index][0], seen[index][1], "{:?}", TARGETS[index]);
-        let sentence = pick.as_str().map(|design| format!("“{design}” is the cheapest"));
+        let sentence = pick.as_str().map(|design| format!("Recommended: “{design}”, the cheapest"));
         assert_contains(&seen[index][2], sentence.as_deref().unwrap_or("No design"));
     }
 }
@@ -257,7 +257,7 @@ fn overview_leads_with_the_conclusion() {
     assert_eq!(seen["links"], json!([true, true]));
     assert_eq!(seen["warm"], json!(["shade metRTO NRPO N"]), "loss within the target is no miss");
     assert_eq!([&seen["fits"], &seen["broken"]], [true, false]);
-    assert_contains(&seen["judged"], "“Warm standby” is the cheapest");
+    assert_contains(&seen["judged"], "Recommended: “Warm standby”, the cheapest");
     assert_contains(&seen["invalid"], "Not applied");
 }
 
@@ -327,7 +327,7 @@ fn headline_states_what_was_not_tested() {
     for (service, fault, expected) in [
         ("zk-write", FAULT, "(RPO: 0)"),
         ("zk-read", FAULT, "(RPO: n/a)"),
-        ("zk-write", "", "No fault was injected"),
+        ("zk-write", "", "NO FAULT WAS INJECTED"),
     ] {
         let folder = Folder::new();
         let design = format!(

@@ -150,7 +150,7 @@ fn untested_service_or_class_blocks_a_pass() {
 fn page_is_no_surer_than_the_command_line() {
     let folder = Folder::new();
     compare_at_the_border(&folder);
-    assert_page_agrees(&folder, "Undecided: one");
+    assert_page_agrees(&folder, "Undecided for “one”");
 
     compare(&folder, &with_lost_clients(&folder), "--rto 1d --full-recovery --runs 1");
     assert_page_agrees(&folder, "No design was shown");

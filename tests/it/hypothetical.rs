@@ -65,7 +65,8 @@ fn page_labels_the_hypothetical_design() {
     let script =
         "return [text('#conclusion'), text('#overview'), text('#notes'), text('#annual')];";
     let seen = probe(&folder.read("o/report.html"), script);
-    let parts = ["real is the cheapest", "idea (hypothetical)", POINTER, "8.0 messages/write"];
+    let parts =
+        ["“real”, the cheapest deployable", "idea (hypothetical)", POINTER, "8.0 messages/write"];
     for (index, part) in parts.into_iter().enumerate() {
         assert!(seen[index].as_str().unwrap().contains(part), "{}", seen[index]);
     }

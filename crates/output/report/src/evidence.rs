@@ -1,7 +1,6 @@
 //! The words for the strength of evidence. They mean the same in every command.
 
-use hadr_campaign::assessment::{Confidence, TargetVerdict};
-use hadr_text::plural;
+use hadr_campaign::assessment::TargetVerdict;
 use serde::Serialize;
 
 /// How well the runs support an answer about targets. The weakest comes last.
@@ -38,18 +37,4 @@ impl Evidence {
             Evidence::Undecided => "undecided",
         }
     }
-}
-
-/// What a confirmed pass means.
-pub(crate) fn rule(confidence: Confidence) -> String {
-    format!(
-        "the targets hold in {} % of the runs of each disaster, at {} % confidence",
-        confidence.share_percent(),
-        confidence.level_percent()
-    )
-}
-
-/// Why a pass on `runs` runs of some disaster is provisional.
-pub(crate) fn too_few_runs(runs: usize, confidence: Confidence) -> String {
-    format!("Provisional: {} cannot show that {}.", plural(runs, "run"), rule(confidence))
 }

@@ -2,18 +2,16 @@
 
 use hadr_assess::dr::DrStudy;
 use hadr_campaign::Grade;
-use hadr_campaign::assessment::{Answer, Assessment, Miss};
+use hadr_campaign::assessment::{Assessment, Miss};
 use hadr_integrations::service_label;
 use hadr_recovery::{FailureClass, Figure};
 use hadr_text::{Language, Phrase, phrase};
 use serde_json::{Value, json};
 
 use super::names::{self, figure, some_own};
-use crate::compare::answer::named_design;
-use crate::compare::conclusion::headline;
+use crate::compare::answer;
 use crate::compare::decision::grouped;
 use crate::compare::figures::misses;
-use crate::format::paint::Paint;
 use crate::frame::texts;
 use crate::frame::texts::both;
 
@@ -38,11 +36,6 @@ pub(super) fn inputs(study: &DrStudy) -> Phrase {
 }
 
 pub(super) fn conclusion(DrStudy { assessment, untested, .. }: &DrStudy) -> Phrase {
-    let english = headline(assessment, Paint::PLAIN).trim_end().replace('\n', " ");
-    let chinese = match &assessment.recommendation {
-        Some(answer) => chinese_recommendation(assessment, answer),
-        None => "未设定目标，因此不推荐方案。请用 --rto 和 --rpo 设定。".to_owned(),
-    };
     let systems = some_own(untested, usize::MAX);
     let gap = (!untested.is_empty() && assessment.recommendation.is_none())
         .then(|| phrase!("Not tested: {systems}.", "未测试：{systems}。", systems));
@@ -53,47 +46,7 @@ pub(super) fn conclusion(DrStudy { assessment, untested, .. }: &DrStudy) -> Phra
             "链路只能传输每日变更量的 {percent}%。",
         )
     });
-    Phrase::join([Phrase::new(english, chinese)].into_iter().chain(gap).chain(link), " ", "")
-}
-
-/// The facts of the English headline of `hadr compare`, whose page composes its own in a script.
-fn chinese_recommendation(assessment: &Assessment, answer: &Answer) -> String {
-    let goal = names::targets(&assessment.targets).chinese;
-    let label = |name: &String| names::design(name).chinese;
-    let named = named_design(answer);
-    let mut text = match (answer.design.as_ref().map(label), answer.is_met(None)) {
-        (Some(design), _) => format!("推荐{design}：它是满足目标（{goal}）的最便宜方案。"),
-        (None, None) => format!("没有方案被证明满足目标（{goal}）。"),
-        (None, Some(_)) => format!("没有方案满足目标（{goal}）。"),
-    };
-    if answer.design.is_some() && !answer.firm {
-        text += "该结论是暂定的，更多的仿真仍可能改变它。";
-    }
-    for limit in &assessment.restore_limits {
-        if answer.design.is_none() && answer.beyond_restore.contains(&limit.class) {
-            let (class, rto) = (names::class(limit.class).chinese, figure(limit.rto).chinese);
-            let flag = format!("`--rto {}=DURATION`", limit.class.name());
-            text += &format!("{class}故障后的恢复至少要 {rto}，请用 {flag} 单独设定目标。");
-        }
-    }
-    if let Some(design) = named.filter(|_| answer.design.is_none()) {
-        text += &format!("最接近目标的是{}。", label(design));
-    }
-    if !answer.contenders.is_empty() {
-        let others = Vec::from_iter(answer.contenders.iter().map(label)).join("、");
-        text += &format!("尚未排除：{others}。");
-    }
-    let chosen = answer.designs.iter().find(|it| Some(&it.architecture) == named);
-    if let Some(chosen) = chosen.filter(|it| !it.untested_services.is_empty()) {
-        text += &format!("未测试：{}。", some_own(&chosen.untested_services, usize::MAX).chinese);
-    }
-    let design = assessment.designs.iter().find(|it| Some(&it.architecture) == named);
-    let risk = design.and_then(|design| design.split_brain.first());
-    if let Some(risk) = risk.filter(|risk| Grade::of(risk.grade) == Grade::Divergence) {
-        let disaster = names::disaster(&risk.disaster).chinese;
-        text += &format!("警告：{disaster}时，该方案的两端都会接受写入，数据将分叉。");
-    }
-    text
+    Phrase::join([answer::conclusion(assessment)].into_iter().chain(gap).chain(link), " ", "")
 }
 
 /// A header and one row for each design.

@@ -1,12 +1,18 @@
 //! States the recommendation and how sure it is.
+//!
+//! The sentences are in the catalogue of the comparison's page. Its script selects among them
+//! again, because readers edit the targets.
 
 use hadr_campaign::Grade;
-use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
-use hadr_recovery::FailureClass;
-use hadr_text::plural;
+use hadr_campaign::assessment::{
+    Answer, Assessment, Confidence, DesignVerdict, TargetVerdict, Targets,
+};
+use hadr_recovery::{FailureClass, Figure};
+use hadr_text::Phrase;
 
-use super::figures::{self, figure, grouped_by_text};
-use crate::evidence::{Evidence, rule, too_few_runs};
+use super::wording::{self, named, number};
+use crate::evidence::Evidence;
+use crate::frame::texts::{say, variant_name};
 
 /// The design that the answer puts forward, for all classes or for some.
 pub(crate) fn named_design(answer: &Answer) -> Option<&String> {
@@ -24,41 +30,68 @@ pub(super) fn evidence(answer: &Answer) -> Evidence {
     Evidence::of_answer(answer.is_met(None).is_some(), is_certain)
 }
 
-pub(crate) fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<String> {
-    let targets = &assessment.targets;
-    let goal = match (figures::targets(targets), assessment.has_objectives) {
-        (goal, _) if goal.is_empty() => "the objectives".to_owned(),
-        (goal, true) => format!("the objectives, {goal}"),
-        (goal, false) => goal,
+/// The whole headline as one paragraph, with its warning.
+pub(crate) fn conclusion(assessment: &Assessment) -> Phrase {
+    let sentences = match &assessment.recommendation {
+        _ if assessment.no_fault_injected => vec![say("no-fault", &[]), say("faults-skipped", &[])],
+        None => vec![say("no-targets", &[])],
+        Some(answer) => {
+            let warning = divergence(assessment, answer);
+            sentences(assessment, answer).into_iter().chain(warning).collect()
+        }
     };
-    let is_general = assessment.has_objectives || targets.rto_s.or(targets.rpo_s).is_some();
-    let goal = if is_general { format!("{goal} in every failure class tested") } else { goal };
-    let hypothetical = Vec::from_iter(answer.designs.iter().filter(|design| design.hypothetical));
-    let noun = if hypothetical.is_empty() { "design" } else { "deployable design" };
+    Phrase::join(sentences, " ", "")
+}
 
-    let mut sentences = vec![match (&answer.design, answer.is_met(None)) {
-        (Some(design), _) if answer.max_runs.is_some() && !answer.firm => {
-            format!("Provisional: {design} is the cheapest {noun} shown to meet {goal}.")
-        }
-        (Some(design), _) => {
-            format!("Recommended: {design}, the cheapest {noun} that meets {goal}.")
-        }
-        (None, None) => format!("No {noun} was shown to meet {goal}."),
-        (None, Some(_)) => format!("No {noun} meets {goal}."),
-    }];
-    match &answer.design {
-        Some(design) => {
-            sentences.extend(confidence(assessment, answer, Some(design), &answer.contenders))
-        }
-        None => sentences.extend(fallback(assessment, answer)),
-    }
-
-    let meeting = hypothetical.iter().filter(|design| design.verdict.is_met() == Some(true));
-    let meeting = Vec::from_iter(meeting.map(|design| design.architecture.as_str())).join(", ");
-    if !meeting.is_empty() {
-        sentences.push(format!("Within the targets, but hypothetical: {meeting}."));
-    }
+/// The choice in the first sentence, and then what qualifies it.
+pub(super) fn sentences(assessment: &Assessment, answer: &Answer) -> Vec<Phrase> {
+    let mut sentences = vec![choice(assessment, answer)];
+    sentences.extend(match &answer.design {
+        Some(design) => confidence(assessment, answer, Some(design), &answer.contenders),
+        None => fallback(assessment, answer),
+    });
+    sentences.extend(hypothetical_passes(answer));
     sentences
+}
+
+fn choice(assessment: &Assessment, answer: &Answer) -> Phrase {
+    let goal = goal(assessment);
+    // A hypothetical design may be cheaper, but is never recommended.
+    let has_hypothetical = answer.designs.iter().any(|design| design.hypothetical);
+    let kind = say(if has_hypothetical { "kind-deployable" } else { "kind-any" }, &[]);
+
+    let Some(design) = &answer.design else {
+        let is_decided = answer.is_met(None).is_some();
+        let key = if is_decided { "none-meets" } else { "none-shown" };
+        return say(key, &[("kind", &kind), ("goal", &goal)]);
+    };
+    // With --max-runs, the user has asked for a confirmed answer, so its absence comes first.
+    let lacks_confirmation = answer.max_runs.is_some() && !answer.firm;
+    let key = if lacks_confirmation { "not-firm" } else { "cheapest-meets" };
+    say(key, &[("design", &wording::design(design)), ("kind", &kind), ("goal", &goal)])
+}
+
+/// What a design must meet, and in which failure classes.
+fn goal(Assessment { targets, has_objectives, .. }: &Assessment) -> Phrase {
+    let limits = wording::targets(targets);
+    let goal = if limits == Phrase::default() {
+        say("goal-objectives", &[])
+    } else if *has_objectives {
+        say("goal-objectives-and", &[("targets", &limits)])
+    } else {
+        limits
+    };
+
+    // Targets for single classes already name their classes.
+    let is_general = *has_objectives || targets.rto_s.or(targets.rpo_s).is_some();
+    if is_general { say("goal-tested", &[("targets", &goal)]) } else { goal }
+}
+
+fn hypothetical_passes(answer: &Answer) -> Option<Phrase> {
+    let hypothetical = answer.designs.iter().filter(|design| design.hypothetical);
+    let passing = hypothetical.filter(|design| design.verdict.is_met() == Some(true));
+    let names = Vec::from_iter(passing.map(|design| wording::design(&design.architecture)));
+    (!names.is_empty()).then(|| say("hypothetical-meets", &[("names", &Phrase::list(names))]))
 }
 
 fn verdict_of<'a>(answer: &'a Answer, design: &str) -> Option<&'a DesignVerdict> {
@@ -66,35 +99,35 @@ fn verdict_of<'a>(answer: &'a Answer, design: &str) -> Option<&'a DesignVerdict>
 }
 
 /// What comes nearest when no design is recommended.
-fn fallback(assessment: &Assessment, answer: &Answer) -> Vec<String> {
-    if let Some(design) =
-        answer.for_tested_services.as_ref().and_then(|name| verdict_of(answer, name))
-    {
-        return vec![format!(
-            "Not tested: {}. For the other services, the provisional choice is {}.",
-            design.untested_services.join(", "),
-            design.architecture
-        )];
+fn fallback(assessment: &Assessment, answer: &Answer) -> Vec<Phrase> {
+    let partly_tested = answer.for_tested_services.as_ref();
+    if let Some(design) = partly_tested.and_then(|name| verdict_of(answer, name)) {
+        return vec![
+            say("untested", &[("names", &wording::services(&design.untested_services))]),
+            say("for-tested", &[("design", &wording::design(&design.architecture))]),
+        ];
     }
 
     let limits = assessment.restore_limits.iter();
-    let limits = limits.filter(|limit| answer.beyond_restore.contains(&limit.class));
-    let mut sentences = Vec::from_iter(limits.map(|limit| {
-        let (class, rto) = (limit.class.name(), figure(limit.rto));
-        format!(
-            "A restore after a {class} failure takes {rto} at best; set --rto {class}=DURATION."
-        )
+    let beyond_reach = limits.filter(|limit| answer.beyond_restore.contains(&limit.class));
+    let mut sentences = Vec::from_iter(beyond_reach.map(|limit| {
+        let remedy = say("target-by-flag", &[("key", &Phrase::verbatim(limit.class.name()))]);
+        let (class, rto) = (wording::class(limit.class), wording::figure(limit.rto));
+        say("beyond-restore", &[("name", &class), ("rto", &rto), ("remedy", &remedy)])
     }));
 
     let others = answer.for_other_classes.as_ref();
-    let design = others.and_then(|others| others.design.as_ref());
-    let contenders = others.map_or(&answer.contenders, |others| &others.contenders);
-    if let Some(design) = design {
-        sentences.push(format!("Best for the other classes: {design}."));
-    } else if let Some(design) = answer.closest.as_ref().filter(|_| 1 < answer.designs.len()) {
-        sentences.push(format!("The closest is {design}."));
+    let best_for_others = others.and_then(|others| others.design.as_ref());
+    // The only design is the closest in any case.
+    let closest = answer.closest.as_ref().filter(|_| 1 < answer.designs.len());
+    if let Some(design) = best_for_others {
+        sentences.push(say("for-others", &[("design", &wording::design(design))]));
+    } else if let Some(design) = closest {
+        sentences.push(say("closest", &[("design", &wording::design(design))]));
     }
-    sentences.extend(confidence(assessment, answer, design, contenders));
+
+    let contenders = others.map_or(&answer.contenders, |others| &others.contenders);
+    sentences.extend(confidence(assessment, answer, best_for_others, contenders));
     sentences
 }
 
@@ -104,53 +137,82 @@ fn confidence(
     answer: &Answer,
     design: Option<&String>,
     contenders: &[String],
-) -> Vec<String> {
-    let targets = &assessment.targets;
-    if !targets.are_set() {
+) -> Vec<Phrase> {
+    // Objectives alone are judged without a confidence level.
+    if !assessment.targets.are_set() {
         return Vec::new();
     }
-    let rule = rule(targets.confidence);
 
-    let chosen = design.and_then(|design| verdict_of(answer, design));
-    let mut sentences = Vec::from_iter(chosen.map(|chosen| {
+    let mut sentences = Vec::new();
+    if let Some(chosen) = design.and_then(|design| verdict_of(answer, design)) {
+        let rule = rule(assessment.targets.confidence);
         let open = chosen.unconfirmed.iter().filter(|miss| counts(answer, miss.class));
-        match open.map(|miss| miss.runs).min() {
-            Some(runs) => too_few_runs(runs, targets.confidence),
-            None if contenders.is_empty() => {
-                format!("Confirmed: {rule}, and every cheaper design misses.")
-            }
-            None => format!("For it, {rule}."),
-        }
-    }));
+        sentences.push(match open.map(|miss| miss.runs).min() {
+            Some(runs) => say("provisional", &[("runs", &wording::runs(runs)), ("rule", &rule)]),
+            None if contenders.is_empty() => say("firm", &[("rule", &rule)]),
+            None => say("confirmed", &[("rule", &rule)]),
+        });
+    }
     sentences.extend(design.and_then(|design| outliers(assessment, answer, design)));
 
-    let contenders = contenders.iter().filter_map(|name| verdict_of(answer, name));
-    let doubts = grouped_by_text(contenders.map(|one| (&*one.architecture, doubt(answer, one))));
-    if !doubts.is_empty() {
+    let doubts = contenders
+        .iter()
+        .filter_map(|name| Some((wording::design(name), doubt(answer, verdict_of(answer, name)?))));
+    let doubts = wording::grouped_by_text(doubts);
+    if doubts != Phrase::default() {
+        // The first sentence has then said that no design meets the targets.
         let is_provisional =
             design.is_none() && answer.max_runs.is_none() && answer.is_met(None).is_some();
-        let label = if is_provisional { "Provisional" } else { "Undecided" };
-        sentences.push(format!("{label} for {doubts}."));
+        let key = if is_provisional { "contenders-provisional" } else { "contenders" };
+        sentences.push(say(key, &[("names", &doubts)]));
     }
     sentences
 }
 
+/// What a confirmed pass means.
+fn rule(confidence: Confidence) -> Phrase {
+    let (share, level) = (number(confidence.share_percent()), number(confidence.level_percent()));
+    say("confidence-rule", &[("share", &share), ("level", &level)])
+}
+
+/// The runs of one disaster that exceed one target.
+struct Outliers<'a> {
+    disaster: &'a str,
+    measure: &'static str,
+    runs_over: usize,
+    runs: usize,
+    worst: Figure,
+}
+
 /// The disaster in which a design that meets the targets most often exceeds one.
-fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<String> {
-    let targets = &assessment.targets;
-    let checks = assessment.cells_of(design).flat_map(|cell| {
-        let class = cell.class.filter(|class| counts(answer, *class));
-        let [rto, rpo] = [Targets::rto, Targets::rpo].map(|target| target(targets, class?));
-        [("RTO", &cell.judged().samples.rto, rto), ("RPO", &cell.judged().samples.rpo, rpo)].map(
-            |(name, sample, target)| {
-                Some((sample.runs_over(target?), name, sample, &cell.disaster))
-            },
-        )
-    });
-    let exceeded = checks.flatten().filter(|(over, ..)| 0 < *over);
-    let (over, name, sample, disaster) = exceeded.max_by_key(|(over, ..)| *over)?;
-    let (runs, worst) = (sample.runs(), figure(sample.worst()));
-    Some(format!("Under {disaster}, {over} of {runs} runs exceeded the {name} (worst: {worst})."))
+fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<Phrase> {
+    let mut candidates = Vec::new();
+    for cell in assessment.cells_of(design) {
+        let Some(class) = cell.class.filter(|class| counts(answer, *class)) else { continue };
+        let samples = &cell.judged().samples;
+        for (measure, sample, target) in [
+            ("RTO", &samples.rto, Targets::rto(&assessment.targets, class)),
+            ("RPO", &samples.rpo, Targets::rpo(&assessment.targets, class)),
+        ] {
+            let runs_over = target.map_or(0, |target| sample.runs_over(target));
+            if 0 < runs_over {
+                let (disaster, runs, worst) = (&cell.disaster, sample.runs(), sample.worst());
+                candidates.push(Outliers { disaster, measure, runs_over, runs, worst });
+            }
+        }
+    }
+
+    let most = candidates.into_iter().max_by_key(|outliers| outliers.runs_over)?;
+    Some(say(
+        "outliers",
+        &[
+            ("disaster", &named("disaster.", most.disaster)),
+            ("over", &number(most.runs_over)),
+            ("runs", &number(most.runs)),
+            ("measure", &Phrase::verbatim(most.measure)),
+            ("worst", &wording::figure(most.worst)),
+        ],
+    ))
 }
 
 /// Whether the choice that the answer names is made for `class`.
@@ -159,40 +221,58 @@ fn counts(answer: &Answer, class: FailureClass) -> bool {
 }
 
 /// Why a contender is neither chosen nor ruled out.
-fn doubt(answer: &Answer, design: &DesignVerdict) -> String {
+fn doubt(answer: &Answer, design: &DesignVerdict) -> Phrase {
+    if !design.untested_services.is_empty() {
+        return say("doubt-untested", &[("names", &wording::services(&design.untested_services))]);
+    }
+
+    // An unknown result counts in any class, since the design may meet the target there.
     let open = design.misses.iter().chain(&design.unconfirmed);
     let open =
         open.filter(|miss| counts(answer, miss.class) || miss.verdict == TargetVerdict::Unknown);
-    match open.max_by_key(|miss| (miss.verdict, miss.runs_over)) {
-        _ if !design.untested_services.is_empty() => {
-            format!("{} not tested", design.untested_services.join(", "))
-        }
-        Some(miss) if miss.verdict == TargetVerdict::Unknown => {
-            format!("no result for {}", miss.disaster.as_deref().unwrap_or(miss.class.name()))
-        }
-        Some(miss) if 0 < miss.runs_over => format!(
-            "{} over the target in {} of {} under {}",
-            miss.measure.to_uppercase(),
-            miss.runs_over,
-            plural(miss.runs, "run"),
-            miss.disaster.as_deref().unwrap_or_default()
-        ),
-        Some(_) => "too few runs".to_owned(),
-        None => "the costs with downtime are too close".to_owned(),
+    let Some(miss) = open.max_by_key(|miss| (miss.verdict, miss.runs_over)) else {
+        return say("doubt-costs", &[]);
+    };
+
+    let disaster = miss.disaster.as_deref().map(|name| named("disaster.", name));
+    if miss.verdict == TargetVerdict::Unknown {
+        let failure = disaster.unwrap_or_else(|| wording::class(miss.class));
+        say("doubt-no-result", &[("name", &failure)])
+    } else if 0 < miss.runs_over {
+        say(
+            "doubt-runs-over",
+            &[
+                ("measure", &Phrase::verbatim(miss.measure.to_uppercase())),
+                ("over", &number(miss.runs_over)),
+                ("runs", &wording::runs(miss.runs)),
+                ("disaster", &disaster.unwrap_or_default()),
+            ],
+        )
+    } else {
+        say("doubt-few-runs", &[])
     }
 }
 
 /// Warns if the design that the answer names accepts conflicting writes.
-pub(crate) fn divergence(assessment: &Assessment, answer: &Answer) -> Option<String> {
+pub(super) fn divergence(assessment: &Assessment, answer: &Answer) -> Option<Phrase> {
     let name = named_design(answer)?;
     let design = assessment.designs.iter().find(|design| design.architecture == *name)?;
+    // The worst risk comes first.
     let risk =
         design.split_brain.first().filter(|risk| Grade::of(risk.grade) == Grade::Divergence)?;
-    Some(format!(
-        "Warning: {name} diverges under {} ({}/{} runs): both sides accept writes. Mitigation: {}.",
-        risk.disaster,
-        risk.runs,
-        risk.of,
-        risk.mitigation.text()
+
+    let advice = Phrase::new(
+        format!("{}.", risk.mitigation.text()),
+        named("mitigation.", &variant_name(risk.mitigation)).chinese,
+    );
+    Some(say(
+        "diverges",
+        &[
+            ("design", &wording::design(name)),
+            ("disaster", &named("disaster.", &risk.disaster)),
+            ("runs", &number(risk.runs)),
+            ("of", &number(risk.of)),
+            ("advice", &advice),
+        ],
     ))
 }

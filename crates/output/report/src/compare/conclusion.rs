@@ -6,7 +6,7 @@ use hadr_campaign::Grade;
 use hadr_campaign::assessment::{Answer, Assessment, Headline, Miss, Mitigation, Sensitivity};
 use hadr_recovery::basis::is_repair;
 use hadr_recovery::{FailureClass, Figure};
-use hadr_text::{paragraph, plural};
+use hadr_text::{Phrase, paragraph, plural};
 
 use super::decision::grouped;
 use super::figures::{self, figure, grouped_by_text};
@@ -14,27 +14,27 @@ use super::{answer, impact, sentences};
 use crate::format::group_by;
 use crate::format::listed;
 use crate::format::paint::{Ink, Paint};
+use crate::frame::texts::say;
 use crate::run::text::TextOptions;
 
 /// The answer in a sentence or two.
-pub(crate) fn headline(assessment: &Assessment, paint: Paint) -> String {
+pub(super) fn headline(assessment: &Assessment, paint: Paint) -> String {
     if assessment.no_fault_injected {
-        let warning =
-            "NO FAULT WAS INJECTED: these runs say nothing about RTO, RPO or split brain.";
-        let next = match &assessment.inject_command {
-            Some(command) => format!("To inject some:\n  {command}"),
-            None => "The faults were skipped or mistimed; `hadr run` gives the reason.".to_owned(),
+        let warning = paint.with(Ink::Bad, &say("no-fault", &[]).english);
+        return match &assessment.inject_command {
+            Some(command) => format!("{warning}\n{}\n  {command}\n", say("inject-hint", &[])),
+            None => format!("{warning}\n{}\n", say("faults-skipped", &[])),
         };
-        return format!("{}\n{next}\n", paint.with(Ink::Bad, warning));
     }
     let Some(answer) = &assessment.recommendation else {
-        return "No targets are set, so no design is recommended. Set them with --rto and --rpo.\n"
-            .to_owned();
+        return format!("{}\n", say("no-targets", &[]));
     };
-    let text = paragraph("", &answer::sentences(assessment, answer).join(" "));
-    let warning = answer::divergence(assessment, answer);
-    let warning = warning.map(|text| paint.with(Ink::Bad, paragraph("", &text).trim_end()) + "\n");
-    format!("{}\n{}", paint.with(Ink::Strong, text.trim_end()), warning.unwrap_or_default())
+
+    let painted =
+        |ink, text: Phrase| paint.with(ink, paragraph("", &text.english).trim_end()) + "\n";
+    let sentences = Phrase::join(answer::sentences(assessment, answer), " ", "");
+    let warning = answer::divergence(assessment, answer).map(|text| painted(Ink::Bad, text));
+    painted(Ink::Strong, sentences) + &warning.unwrap_or_default()
 }
 
 /// A title and rows of a name and a text. Empty without rows.

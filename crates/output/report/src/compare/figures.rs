@@ -61,17 +61,7 @@ pub(crate) fn redone_writes(delay: Seconds) -> String {
 
 /// For example `RTO 30 min (site: 4 h) and RPO 5 min`.
 pub(crate) fn targets(targets: &Targets) -> String {
-    let both = [
-        ("RTO", targets.rto_s, targets.rto_by_class),
-        ("RPO", targets.rpo_s, targets.rpo_by_class),
-    ];
-    let set = both.into_iter().filter_map(|(name, bare, by_class)| {
-        let own = by_class.iter().map(|(class, target)| (class.name(), exact(target)));
-        let own = (!by_class.is_empty()).then(|| format!("({})", grouped_by_text(own)));
-        let parts = Vec::from_iter(bare.map(exact).into_iter().chain(own));
-        (!parts.is_empty()).then(|| format!("{name} {}", parts.join(" ")))
-    });
-    Vec::from_iter(set).join(" and ")
+    super::wording::targets(targets).english
 }
 
 /// States in one line what the headline RTO measures.

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use hadr_integrations::SERVICE_LABELS;
-use hadr_text::Language;
+use hadr_text::{Language, Phrase};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -27,8 +27,19 @@ pub(crate) fn find(key: &str, language: Language) -> Option<&'static str> {
     CATALOGUE.get(key)?[language.code()].as_str()
 }
 
+/// The catalogue's text in both languages, with each `{name}` replaced.
+pub(crate) fn say(key: &str, values: &[(&str, &Phrase)]) -> Phrase {
+    let [english, chinese] = Language::ALL.map(|language| {
+        let template = find(key, language);
+        debug_assert!(template.is_some(), "{key} is not in the catalogue");
+        let values = values.iter().map(|(name, value)| (*name, value.in_language(language)));
+        fill(template.unwrap_or(key), &Vec::from_iter(values))
+    });
+    Phrase::new(english, chinese)
+}
+
 /// A phrase in the form of a catalogue's entry.
-pub(crate) fn both(phrase: &hadr_text::Phrase) -> Value {
+pub(crate) fn both(phrase: &Phrase) -> Value {
     Value::from_iter(Language::ALL.map(|it| (it.code(), phrase.in_language(it))))
 }
 
@@ -74,9 +85,14 @@ mod tests {
             include_str!("../plan/designs/view.rs"),
             include_str!("../../web/plan/designs/page.js"),
         );
-        let sentences = sentences.replace('"', "'");
-        [(compare::page::PAGE, ""), (plan::page::PAGE, &sentences)]
-            .map(|(page, other)| (page.catalogue(), page.scripts.concat() + notes + other))
+        let conclusion = concat!(
+            include_str!("../compare/answer.rs"),
+            include_str!("../compare/conclusion.rs"),
+            include_str!("../compare/wording.rs"),
+        );
+        [(compare::page::PAGE, conclusion), (plan::page::PAGE, sentences)].map(|(page, other)| {
+            (page.catalogue(), page.scripts.concat() + notes + &other.replace('"', "'"))
+        })
     }
 
     /// The literal first arguments of `say` and `named`. One that ends in a dot is a prefix.

@@ -1,7 +1,11 @@
 // The conclusion at the top of the page, and the warnings that qualify it.
+// The screen's headline (src/compare/answer.rs) takes its sentences from the same catalogue.
 
-function goalText() {
-  const goals = MEASURES.flatMap(measure => {
+/** @param {string} design */
+const quotedDesign = design => say('design-name', { name: called(design) });
+
+function targetsText() {
+  const limits = MEASURES.flatMap(measure => {
     /** @param {number} target */
     const limit = target => `${measure.toUpperCase()}\u00a0≤\u00a0${exact(target)}`;
     const bare = currentTargets[`${measure}_s`];
@@ -10,46 +14,59 @@ function goalText() {
     );
     return bare === null ? own : [limit(bare), ...own];
   });
-  if (assessment.has_objectives) goals.push(say('own-objectives'));
-  return goals.join(say('and'));
+  const targets = limits.join(say('and'));
+  if (!limits.length) return say('goal-objectives');
+  return assessment.has_objectives ? say('goal-objectives-and', { targets }) : targets;
+}
+
+/** @param {Recommendation} recommendation */
+function restoreTexts(recommendation) {
+  return assessment.restore_limits
+    .filter(limit => recommendation.beyond_restore.includes(limit.class))
+    .map(({ class: key, rto }) => {
+      // The English sentence needs an adjective, which the key is.
+      const name = state.language === 'en' ? key : say('class.' + key);
+      const remedy = say('target-by-field', { key });
+      return say('beyond-restore', { name, rto: formatFigure(rto), remedy });
+    });
 }
 
 /** @param {Recommendation} recommendation */
 function recommendationText(recommendation) {
-  const { designs: verdicts, beyond_restore: beyond, for_other_classes: others } = recommendation;
+  const { designs: verdicts, for_other_classes: others } = recommendation;
   const isSingle = verdicts.length === 1;
   const name = namedDesign(recommendation);
   const verdict = verdicts.find(entry => isSingle || entry.architecture === name);
   const hasHypothetical = designs.some(isHypothetical);
   const isGeneral = assessment.classes.length <= recommendation.by_class.length;
-  const goal = { targets: goalText(), scope: say(isGeneral ? 'scope-tested' : 'scope-named') };
-  const none = make('b', say(hasHypothetical ? 'no-deployable' : 'none-meets', goal));
-  const restores = assessment.restore_limits
-    .filter(limit => beyond.includes(limit.class))
-    .map(({ class: key, rto }) =>
-      say('beyond-restore', { key, name: say('class.' + key), rto: formatFigure(rto) }),
-    );
+
+  const targets = targetsText();
+  const goal = say(isGeneral ? 'goal-tested' : 'goal-named', { targets });
+  const kind = say(hasHypothetical ? 'kind-deployable' : 'kind-any');
+  const none = make('b', say('none-shown', { kind, goal }));
+  const restores = restoreTexts(recommendation);
   if (!verdict) return [none, ...restores];
 
   const values = {
-    ...goal,
-    design: called(verdict.architecture),
+    targets,
+    goal,
+    kind,
+    design: quotedDesign(verdict.architecture),
     classes: formatClasses(missedClasses(verdict)),
     cost: formatMoney(verdict.total_cost),
   };
   const cost = say(currentTargets.downtime_cost ? 'costs-with-downtime' : 'costs-a-year', values);
   if (recommendation.design && recommendation.max_runs && !recommendation.firm)
     return [make('b', say('not-firm', values)), cost];
-  const cheapest = hasHypothetical ? 'cheapest-deployable' : 'cheapest-meets';
   if (recommendation.design || (hasHypothetical && isSingle && isPass(verdict.verdict)))
-    return [make('b', say(isSingle ? 'one-meets' : cheapest, values)), cost];
+    return [make('b', say(isSingle ? 'one-meets' : 'cheapest-meets', values)), cost];
 
   if (recommendation.for_tested_services)
     return [none, untestedText(verdict.untested_services), say('for-tested', values)];
   if (others?.design) return [none, ...restores, make('b', say('for-others', values)), cost];
   if (!verdict.misses.length) return [none];
   if (isSingle) return [make('b', say('one-misses', values)), ...restores];
-  return [none, ...restores, say('closest', values)];
+  return [none, ...restores, say('closest', values), cost, say('closest-misses', values)];
 }
 
 /** Says whether the choice is confirmed. @param {Recommendation} recommendation */
@@ -58,23 +75,34 @@ function confidenceText(recommendation) {
   const { design, firm, contenders } = recommendation.for_other_classes ?? recommendation;
   const { share_percent: share, level_percent: level } = currentTargets.confidence;
   const chosen = recommendation.designs.find(entry => entry.architecture === design);
-  const open = chosen?.unconfirmed.find(one => !recommendation.beyond_restore.includes(one.class));
+  const open = chosen?.unconfirmed.find(
+    miss => !recommendation.beyond_restore.includes(miss.class),
+  );
 
   const key = firm ? 'firm' : open ? 'provisional' : 'confirmed';
-  const sentences = chosen ? [say(key, { share, level, runs: open?.runs ?? 0 })] : [];
+  const rule = say('confidence-rule', { share, level });
+  const count = open?.runs ?? 0;
+  const runs = say(count === 1 ? 'run-count-one' : 'run-count', { count });
+  const sentences = chosen ? [say(key, { rule, runs })] : [];
   if (contenders.length)
-    sentences.push(say('contenders', { names: contenders.map(called).join(say('comma')) }));
+    sentences.push(say('contenders', { names: contenders.map(quotedDesign).join(say('comma')) }));
   return sentences.length ? make('p', sentences.join(' ')) : null;
 }
 
 /** @param {Recommendation} recommendation */
 function divergenceWarning(recommendation) {
-  const design = assessment.designs.find(one => one.architecture === namedDesign(recommendation));
+  const name = namedDesign(recommendation);
+  const design = assessment.designs.find(entry => entry.architecture === name);
   const risk = design?.split_brain[0];
   if (!design || risk?.grade !== 3) return null;
-  const names = { design: called(design.architecture), disaster: named('disaster.', risk.disaster) };
-  const warning = say('diverges', { ...risk, ...names });
-  return make('p', [warning, ' ', named('mitigation.', risk.mitigation)], 'bad');
+
+  const warning = say('diverges', {
+    ...risk,
+    design: quotedDesign(design.architecture),
+    disaster: named('disaster.', risk.disaster),
+    advice: named('mitigation.', risk.mitigation),
+  });
+  return make('p', warning, 'bad');
 }
 
 /** Describes the range of outcomes and names no winner. */
