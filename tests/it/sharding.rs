@@ -2,6 +2,8 @@
 
 use std::process::{Child, Command, Stdio};
 
+use serde_json::{Value, json};
+
 use crate::cli::{Folder, KILL, SMALL, outcome};
 use crate::years::hazard;
 
@@ -30,6 +32,138 @@ fn assert_merge_matches(folder: &Folder, command: &str, file: Option<&str>) -> S
     let details = if command.contains(" --details") { " --details" } else { "" };
     assert_eq!(result(&format!("merge {}{details}", parts.join(" "))), whole);
     whole.0.0
+}
+
+/// A crash can lose commits that the model keeps, so no run can show an RPO of 0.
+const UNSYNCED: &str = "
+run = { warm_up = '20s', horizon = '5m', jitter = '1s', stability = '10s' }
+workload = [{ service = 'hms-ddl', clients = 1, pace = '2s' }]
+topology.roles = { database = 1, metastore = 1 }
+config.mysql.sync_binlog = '0'
+fault = [{ kind = 'power-loss', target = 'primary-database', at = '2s', for = '20s' }]
+";
+
+/// The exit status of a campaign, and its `summary.json`.
+#[derive(Debug, PartialEq)]
+struct Finished {
+    status: i32,
+    summary: Value,
+}
+
+impl Finished {
+    fn of(folder: &Folder, command: &str) -> Finished {
+        let (status, text) = folder.run(&format!("{command} --out out"));
+        assert_ne!(status, 2, "{command}: {text}");
+        let summary = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
+        Finished { status, summary }
+    }
+
+    /// The parts that need no latency, which only this release's shards have.
+    fn verdicts(&self) -> Value {
+        let Finished { status, summary } = self;
+        let designs = summary["assessment"]["recommendation"]["designs"].as_array();
+        let designs = designs.into_iter().flatten().map(|design| &design["verdict"]);
+        let cells = summary["cells"].as_array().into_iter().flatten();
+        let cells = cells.map(|cell| {
+            ["verdicts", "objectives_missed", "objectives_open"].map(|field| &cell[field])
+        });
+        json!([status, Vec::from_iter(designs), Vec::from_iter(cells), summary["year"]["services"]])
+    }
+}
+
+/// One campaign's shards, merged as they were written and then as those of another release.
+struct Merges {
+    this_release: Finished,
+    other_release: Finished,
+}
+
+impl Merges {
+    fn of(folder: &Folder, command: &str) -> Merges {
+        let shards = [1, 2].map(|nth| {
+            folder.expect(&format!("{command} --shard {nth}/2 --out parts"), 0, "");
+            format!("parts/shard-{nth}-of-2.jsonl")
+        });
+        let merge = format!("merge {}", shards.join(" "));
+        let this_release = Finished::of(folder, &merge);
+
+        let version = concat!("\"version\":\"", env!("CARGO_PKG_VERSION"));
+        for shard in &shards {
+            let text = folder.read(shard).replacen(version, &format!("{version}-other"), 1);
+            folder.file(shard, &text);
+        }
+        let other_release = Finished::of(folder, &merge);
+        assert!(other_release.summary["simulated_by"].is_object(), "{command}");
+        Merges { this_release, other_release }
+    }
+}
+
+#[track_caller]
+fn assert_same_verdicts(folder: &Folder, command: &str, status: i32) {
+    let whole = Finished::of(folder, command);
+    assert_eq!(whole.status, status, "{command}");
+
+    let Merges { this_release, other_release } = Merges::of(folder, command);
+    assert_eq!(this_release, whole, "{command}");
+    assert_eq!(other_release.verdicts(), whole.verdicts(), "{command}");
+}
+
+#[test]
+fn merged_comparison_keeps_the_limits_of_the_models() {
+    let folder = Folder::new();
+    folder.file("unsynced.toml", UNSYNCED);
+    assert_same_verdicts(&folder, "compare unsynced.toml --rpo 0 --runs 2", 3);
+    assert_same_verdicts(&folder, "compare unsynced.toml --rpo 1h --runs 2", 0);
+    folder.file("unsynced.toml", &format!("objectives = ['rpo <= 0s']{UNSYNCED}"));
+    assert_same_verdicts(&folder, "compare unsynced.toml --runs 2", 3);
+}
+
+#[test]
+fn merged_comparison_keeps_the_lag_of_a_lost_primary() {
+    let folder = Folder::new();
+    let design = "include = 'builtin/architectures/database/mysql-async.toml'\n\
+        fault = [{ kind = 'power-loss', target = 'primary-database', at = '2s', until = 'never' }]";
+    folder.file("async.toml", design);
+    assert_same_verdicts(&folder, "compare async.toml --rpo 0 --runs 2", 1);
+}
+
+#[test]
+fn merged_sweep_keeps_the_limits_of_the_models() {
+    let folder = Folder::new();
+    folder.file("unsynced.toml", &format!("objectives = ['rpo <= 0s']{UNSYNCED}"));
+    let sweep = "sweep unsynced.toml --runs 2 --over";
+    assert_same_verdicts(&folder, &format!("{sweep} config.mysql.sync_binlog=0,1"), 3);
+    let synced = "fault.0.for=10s,20s --set config.mysql.sync_binlog=1";
+    assert_same_verdicts(&folder, &format!("{sweep} {synced}"), 0);
+}
+
+#[test]
+fn merged_sweep_keeps_the_assumed_lag_of_a_stream() {
+    let sweep = "sweep builtin/cases/kafka/sites/site-lost.toml --over run.jitter=1s --runs 2 \
+                 --set 'objectives=[\"rpo < 2s\"]'";
+    assert_same_verdicts(&Folder::new(), sweep, 3);
+}
+
+#[test]
+fn merged_years_keep_their_figures() {
+    let folder = Folder::new();
+    folder.file("design.toml", SMALL);
+    folder.file("hazards.toml", &hazard("100d", "1m", 0));
+    assert_same_verdicts(&folder, "years design.toml --hazards hazards.toml --runs 2", 0);
+}
+
+/// Only a repeat of a run shows whether the lost disks held the last replica of a block.
+#[test]
+fn merge_of_another_release_leaves_lost_disks_undecided() {
+    let folder = Folder::new();
+    let design = "
+        run = { warm_up = '60s', horizon = '5m', jitter = '0s', stability = '5s' }
+        topology.roles = { namenode = 1, datanode = 4 }
+        workload = [{ service = 'hdfs-write', clients = 1, pace = '2s' }]
+        fault = [{ kind = 'power-loss', target = 'host:dn4', at = '2s', until = 'never' }]";
+    folder.file("disks.toml", design);
+    let merges = Merges::of(&folder, "compare disks.toml --rpo 1h --runs 2");
+    assert_eq!([merges.this_release.status, merges.other_release.status], [0, 3]);
+    assert!(merges.other_release.summary.to_string().contains("could not be repeated"));
 }
 
 #[test]

@@ -147,9 +147,7 @@ impl SweepArgs {
         };
         let mut comparison = terminal.replicate(&replicator, plan)?;
         for (scenario, records) in scenarios.iter().zip(&mut comparison.records) {
-            let model =
-                RecoveryModel::new(scenario, &scenario.faults, &Default::default(), registry)
-                    .with_limits_of(scenario);
+            let model = recovery_model(scenario, registry);
             records
                 .iter_mut()
                 .for_each(|record| *record = model.reported(record, &Objectives::by(scenario)));
@@ -174,7 +172,14 @@ impl SweepArgs {
         let campaign = self.campaign(&grid.scenarios, registry);
         let Some(replications) = self.parts.resume(&campaign, run)? else { return Ok(()) };
         grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
-        self.report(&grid, &Comparison::of(grid.plan.clone(), replications), registry)
+
+        // Shards omit the limits. All runs get them here, so that merging cannot change a verdict.
+        let mut comparison = Comparison::of(grid.plan.clone(), replications);
+        for (scenario, records) in grid.scenarios.iter().zip(&mut comparison.records) {
+            let model = recovery_model(scenario, registry);
+            records.iter_mut().for_each(|record| model.restore_limits(record));
+        }
+        self.report(&grid, &comparison, registry)
     }
 
     /// Writes the output directory and prints the results.
@@ -227,6 +232,11 @@ impl SweepArgs {
         self.output.style.end_with(&results.summary.verdict(), &reproduce)?;
         check_conclusive(comparison.records.iter().flatten())
     }
+}
+
+fn recovery_model(scenario: &Scenario, registry: &Registry) -> RecoveryModel {
+    RecoveryModel::new(scenario, &scenario.faults, &Default::default(), registry)
+        .with_limits_of(scenario)
 }
 
 /// Fails as inconclusive if the sweep was interrupted, a fault was not injected or a checker

@@ -13,10 +13,12 @@ use hadr_recovery::{RecoveryModel, Verification};
 
 /// What the [evaluator](crate::evaluator::Evaluator) runs, and what figures are computed from.
 pub struct Case {
-    /// `None` if no run can be made: the disaster is not applicable, or another release made them.
+    /// `None` if no run can be made, because the disaster is not applicable.
     pub scenario: Option<Arc<Scenario>>,
     pub model: RecoveryModel,
     pub runs: CellRuns,
+    /// False if another release made the runs, so that their seeds may give other histories now.
+    may_repeat: bool,
 }
 
 /// [Verified](RecoveryModel::verified) runs. They do not depend on data volumes or prices.
@@ -43,7 +45,14 @@ impl Case {
             Some(scenario) => model.with_limits_of(scenario),
             None => model,
         };
-        Case { scenario, model, runs: CellRuns::default() }
+        Case { scenario, model, runs: CellRuns::default(), may_repeat: true }
+    }
+
+    /// Verifies the runs as usual, but leaves open what only a repeat of a run can show.
+    #[must_use]
+    pub(crate) const fn without_repeats(mut self) -> Case {
+        self.may_repeat = false;
+        self
     }
 
     /// Skips the runs that only the time to full recovery needs, which is then unknown more often.
@@ -99,7 +108,8 @@ impl Case {
         let mut record = match self.scenario.as_deref() {
             Some(scenario) => {
                 let repeat = |sequel: &Sequel| {
-                    cache.repeat((scenario, sequel), registry, seed, &prefix).ok()
+                    let simulate = || cache.repeat((scenario, sequel), registry, seed, &prefix);
+                    self.may_repeat.then(simulate)?.ok()
                 };
                 self.model.prolong(scenario, record, &repeat, &mut runs.verification)
             }

@@ -149,6 +149,7 @@ impl RecoveryModel {
         if !known.is_cut_short {
             trials.try_repairs(&mut record);
         }
+        record.evidence.repairs.lacks_disk_audit = known.trials.lacks_disk_audit;
         record
     }
 

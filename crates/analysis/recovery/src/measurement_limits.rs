@@ -25,7 +25,20 @@ struct Weakness {
     excess_in: fn(&Record) -> Option<Excess>,
 }
 
-const WEAKNESSES: [Weakness; 6] = [
+/// Data that is lost with its hardware also has to be restored, so this affects the RTO too.
+const UNAUDITED_DISKS: Weakness = Weakness {
+    affects: Affects::Rpo,
+    cause: StaticPhrase::new(
+        "the run could not be repeated to check whether the lost hardware held the only copy",
+        "无法重跑该次运行，因此未能检查丢失的硬件上是否存有唯一的副本",
+    ),
+    remedy: StaticPhrase::new("run the comparison with this release", "用当前版本重新运行比较"),
+    excess_in: |record| record.evidence.repairs.lacks_disk_audit.then_some(Excess::Unbounded),
+};
+
+const WEAKNESSES: [Weakness; 8] = [
+    UNAUDITED_DISKS,
+    Weakness { affects: Affects::Rto, ..UNAUDITED_DISKS },
     Weakness {
         affects: Affects::Rto,
         cause: StaticPhrase::new(

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_measure::rto_level::{ByLevel, RtoLevel};
 use hadr_measure::service_level::ServiceLevel;
@@ -16,6 +17,7 @@ use hadr_scenario::model::Measure;
 
 use crate::basis::{PhaseKind, total};
 use crate::lengthen::{level_with, measure_with};
+use crate::stores::STREAM_LAG;
 use crate::undecided::report_unchecked_properties;
 use crate::{Estimate, Figure, RecoveryModel, is_unrecovered, switched_at};
 
@@ -190,6 +192,29 @@ impl RecoveryModel {
         }
         self.apply_limits(&mut reported, assumed_lag, objectives);
         reported
+    }
+
+    /// Marks a [reported](Self::reported) run with its limits again, since a shard omits them.
+    pub fn restore_limits(&self, reported: &mut Record) {
+        if self.limits.is_none() {
+            return;
+        }
+
+        // The reported RPO includes an assumed lag, which shows only when it is computed anew.
+        let mut without_lag = reported.clone();
+        let services = without_lag.services.iter_mut();
+        for loss in services.filter_map(|service| service.measure.loss.as_mut()) {
+            if loss.rpo.is_some_and(|rpo| rpo + loss.later <= STREAM_LAG) {
+                loss.rpo = Some(SimDuration::ZERO);
+            }
+        }
+        let assumed_lag = without_lag.services.iter().find_map(|service| {
+            let measured = without_lag.measurement(service, RtoLevel::FullRecovery);
+            self.computed(&without_lag, measured).unaided?.assumed_lag()
+        });
+
+        self.mark_limits(reported);
+        reported.evidence.undecided.extend(assumed_lag);
     }
 
     /// The [reported](Self::reported) form of a single run, in which the objectives on statistics

@@ -47,6 +47,8 @@ pub(super) struct TrialResults {
     repairs: BTreeMap<(Remedy, Symptom), Vec<Trial>>,
     /// What the disk audit found with the lost hardware wiped. The first run stands for all.
     destroyed: Option<Vec<DestroyedData>>,
+    /// Whether that audit was needed, but the run could not be repeated.
+    pub(super) lacks_disk_audit: bool,
 }
 
 impl Symptom {
@@ -186,15 +188,16 @@ impl<'a> Trials<'a> {
         wipes: impl Iterator<Item = (&'a Fault, Target)>,
         record: &Record,
     ) -> &[DestroyedData] {
-        let destroyed = self.known.destroyed.take().unwrap_or_else(|| self.audit(wipes, record));
-        self.known.destroyed.insert(destroyed)
+        let destroyed = self.known.destroyed.take().or_else(|| self.audit(wipes, record));
+        self.known.lacks_disk_audit |= destroyed.is_none();
+        self.known.destroyed.insert(destroyed.unwrap_or_default())
     }
 
     fn audit(
         &self,
         wipes: impl Iterator<Item = (&'a Fault, Target)>,
         record: &Record,
-    ) -> Vec<DestroyedData> {
+    ) -> Option<Vec<DestroyedData>> {
         let added = Vec::from_iter(wipes.enumerate().map(|(index, (fault, target))| {
             let (name, kind) = (format!("lost-disks-{index}"), Kind::DiskWipe { files: None });
             Fault { name, kind, target, ..fault.clone() }
@@ -204,7 +207,7 @@ impl<'a> Trials<'a> {
             record.faults.iter().filter_map(|fault| fault.at).max().unwrap_or(record.ended_at);
         let last_after = last.since_start().saturating_sub(self.scenario.run.warm_up);
         let wiped = Sequel { added, ..Sequel::until(last_after + SimDuration::from_secs(1)) };
-        (self.repeat)(&wiped).map(|run| run.destroyed_data()).unwrap_or_default()
+        (self.repeat)(&wiped).map(|run| run.destroyed_data())
     }
 
     /// Tries repairs, quickest first, until every service recovers, and stores the results.

@@ -37,4 +37,6 @@ pub struct Repairs {
     pub forced_losses: BTreeMap<String, Loss>,
     /// By service: its loss as read back after a repair, if the outage blocked the run's own audit.
     pub audited_losses: BTreeMap<String, Loss>,
+    /// Whether data may be lost with its hardware, but the run could not be repeated to find out.
+    pub lacks_disk_audit: bool,
 }

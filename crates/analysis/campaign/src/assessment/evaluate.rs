@@ -184,9 +184,10 @@ impl Study<'_> {
                 model.failure.class = *class;
             }
         }
-        let cases = models.into_iter().enumerate().map(|(at, model)| {
-            let scenario = self.scenarios.get(at).cloned().flatten().filter(|_| self.may_simulate);
-            Some(Case::new(scenario, model?))
+
+        let cases = models.into_iter().enumerate().map(|(index, model)| {
+            let case = Case::new(self.scenarios.get(index).cloned().flatten(), model?);
+            Some(if self.may_simulate { case } else { case.without_repeats() })
         });
         cases.collect()
     }
