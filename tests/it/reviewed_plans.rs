@@ -116,7 +116,7 @@ fn a_partition_has_the_targets_of_a_site_loss() {
 fn a_metro_warehouse_has_a_definite_result_in_each_design() {
     let folder = Folder::new();
     folder.file("e.toml", &estate("metro-warehouse"));
-    let (status, text) = folder.run("compare e.toml --runs 1 --out table");
+    let (status, text) = folder.run("compare e.toml --out table");
     assert_eq!(status, 0, "{text}");
     assert!(text.starts_with("A metro pair with a remote standby"), "{text}");
 
