@@ -12,7 +12,9 @@ use hadr_text::StaticPhrase;
 
 use super::scripts::assumes_shutdown;
 use super::unsynced;
-use crate::simplifications::plan::{Plan, is_failure, majority, may_lose_active_host, may_outlast};
+use crate::simplifications::plan::{
+    Plan, ends, is_crash, is_failure, majority, may_lose_active_host, may_outlast,
+};
 use crate::simplifications::{DRILL, Limit, Simplification};
 
 pub(super) const ALL: &[Simplification] = &[
@@ -221,11 +223,18 @@ fn last_replica_wait(plan: &Plan<'_>) -> Option<SimDuration> {
             continue;
         }
 
+        // Servers that all fail and restart together leave none of them without a replica.
+        let servers = [&[primary], &replicas[..]].concat();
+        let restarts_all = |fault: &Fault| {
+            let is_this = |other: &Fault| other.name == fault.name;
+            is_crash(fault) && ends(fault) && plan.hits_at_least(&servers, servers.len(), is_this)
+        };
+        let can_leave_one = |fault: &Fault| is_failure(fault) && !restarts_all(fault);
+
         // The wait is that of the promoted server's own settings.
         let can_be_last = |survivor: &&ProcessSpec| {
-            let servers = replicas.iter().copied().chain([primary]);
-            let others = Vec::from_iter(servers.filter(|server| server.name != survivor.name));
-            plan.hits_at_least(&others, others.len(), is_failure)
+            let others = servers.iter().copied().filter(|server| server.name != survivor.name);
+            plan.hits_at_least(&Vec::from_iter(others), replicas.len(), can_leave_one)
         };
         let survivors = replicas.iter().copied().filter(can_be_last);
         let waiting = survivors.filter(|survivor| is_on(plan, survivor, keys::SEMI_SYNC_ENABLED));

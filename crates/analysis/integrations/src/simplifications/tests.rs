@@ -163,6 +163,12 @@ fn mysql_promotions() {
         |server| semi_sync.set(&format!("override.{server}.rpl_semi_sync_master_timeout=0"));
     exempt("db1").warns("can block", &[exempt("db2")]);
 
+    let managed = MYSQL
+        .set("topology.roles.database-manager=1")
+        .set("config.mysql.rpl_semi_sync_master_enabled=ON");
+    let restarted = |target| managed.fault("kill", target, "2m");
+    restarted(PRIMARY).warns("can block", &[restarted("database")]);
+
     let three = two
         .set("topology.roles.database.count=3")
         .set("config.mysql.DelayMasterPromotionIfSQLThreadNotUpToDate=true");
