@@ -122,7 +122,7 @@ fn target(text: &str) -> Result<Target, String> {
         return Ok(Target { class: None, limit: duration::parse(text)? });
     };
     let classes = || ClassTargets::CLASSES.iter().copied();
-    let class = classes().find(|class| class.name() == name).ok_or_else(|| {
+    let class = classes().find(|class| class.name() == name.trim()).ok_or_else(|| {
         let names = Vec::from_iter(classes().map(FailureClass::name)).join(", ");
         format!("unknown failure class; expected one of {names}")
     })?;

@@ -23,7 +23,19 @@ pub(super) fn cluster(hdfs_site: &str) -> Folder {
 pub(super) fn assess(folder: &Folder, arguments: &str, status: i32) -> (String, Value) {
     let (found, text) = folder.run(&format!("assess {arguments} --runs 1 --out out"));
     assert_eq!(found, status, "{text}");
-    (text, serde_json::from_str(&folder.read("out/assessment.json")).unwrap())
+
+    let result: Value = serde_json::from_str(&folder.read("out/assessment.json")).unwrap();
+    if result["verdict"] == "inconclusive" && !result["evidence"].is_null() {
+        assert_eq!(result["evidence"], "undecided", "{text}");
+    }
+    (text, result)
+}
+
+#[test]
+fn a_missing_file_leaves_the_evidence_undecided() {
+    let folder = cluster(HDFS);
+    std::fs::remove_file(folder.path("conf/zoo.cfg")).unwrap();
+    assert_eq!(assess(&folder, "conf --rto 30m", 3).1["evidence"], "undecided");
 }
 
 pub(super) fn column(list: &Value, field: &str) -> Vec<Value> {

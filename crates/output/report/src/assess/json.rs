@@ -46,6 +46,16 @@ fn outcome_fields(outcome: &Outcome, targets: &Targets) -> Value {
     fields
 }
 
+/// Of the whole answer. `None` without targets.
+fn evidence(assessment: &ClusterAssessment<'_>) -> Option<Evidence> {
+    if assessment.is_interim {
+        return Some(Evidence::Provisional);
+    }
+    let of_runs = wording::evidence(&assessment.outcomes, &assessment.targets)?;
+    // A guess or a missing file can leave the answer open, however well the runs agree.
+    Some(if assessment.passes().is_some() { of_runs } else { Evidence::Undecided })
+}
+
 pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     let ClusterAssessment { advice, targets, impacts, seeds, .. } = assessment;
     let mut risks = check::json::json(&assessment.risks, title)["findings"].take();
@@ -62,10 +72,6 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
     let points = impacts.iter().filter(|impact| impact.is_single_point());
     let import = assessment.inspection.source.import.as_ref();
     let assumptions = assessment.notes.of_kind(NoteKind::Assumption).map(|note| &note.text);
-    let evidence = match assessment.is_interim {
-        true => Some(Evidence::Provisional),
-        false => wording::evidence(&assessment.outcomes, targets),
-    };
     let verdict = |passes: Option<bool>| match passes {
         Some(true) => "passed",
         Some(false) => "violated",
@@ -104,7 +110,7 @@ pub fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
         },
         "dr": assessment.dr,
         "assumptions": Vec::from_iter(assumptions),
-        "evidence": evidence,
+        "evidence": evidence(assessment),
         "reproduce": assessment.reproduce,
     });
     document["advice"]["verdict"] =
