@@ -45,7 +45,7 @@ pub fn gaps(
     evaluator: &Evaluator<'_>,
 ) -> Result<Judgement, Error> {
     let is_used = |service: &String| {
-        SERVICES.iter().any(|(system, start)| systems.has(*system) && service.starts_with(start))
+        SERVICES.iter().any(|(system, prefix)| systems.has(*system) && service.starts_with(prefix))
     };
     let services = inspection.scenario.loads.iter().map(|load| load.service.clone());
     let (used, unused): (Vec<_>, Vec<_>) = services.partition(is_used);
@@ -64,10 +64,12 @@ pub fn gaps(
     let simulator = &Simulator { evaluator, targets, seeds, may_stop_early: false };
     let cluster = cluster.without_broken_services(simulator)?;
     let (failures, outcomes) = cluster.measure("testing today's cluster", simulator)?;
+
     let coverage = inspection.source.coverage();
     // The unused services count as broken too.
-    let has_broken_service = unused_count < cluster.broken_services.len();
+    let has_broken_service = cluster.broken_services.len() > unused_count;
     let is_partial = has_broken_service || !undecided::of_input(&coverage).is_empty();
+
     let mut findings = inspection.report.findings.iter();
     let critical = findings.find(|finding| finding.rule.severity == Severity::Critical);
     let critical = critical.map(|finding| Gap::Critical { rule: finding.rule.id });
@@ -79,6 +81,7 @@ pub fn gaps(
         let answer = Answer { outcomes: &outcomes, has_single_point: true, targets: *targets };
         let doubts = variants.doubts(&answer)?;
         let miss = certain_miss(&failures, &answer, &doubts, &variants);
+        // Whether an operator is needed does not matter to a plan, which asks only about targets.
         let doubt = doubts.iter().find(|doubt| doubt.difference != Difference::Recovers);
 
         // A definite gap comes first, and then the one that is easiest to settle.
@@ -98,11 +101,16 @@ fn certain_miss(
 ) -> Option<Gap> {
     let mut undecided = doubts.iter().filter_map(Doubt::undecided);
     let may_meet = undecided.any(|entry| entry.affects == Affects::Misses);
-    let own = worst_miss(failures, outcomes, targets).filter(|_| !may_meet);
+    if !may_meet && let Some(miss) = worst_miss(failures, outcomes, targets) {
+        return Some(miss);
+    }
 
     // The files may state a placement that only a variant has simulated.
-    let stated = variants.certain_results().filter(|_| doubts.iter().any(Doubt::is_certain_miss));
-    own.or_else(|| stated.and_then(|(failures, outcomes)| worst_miss(failures, outcomes, targets)))
+    if !doubts.iter().any(Doubt::is_certain_miss) {
+        return None;
+    }
+    let (variant_failures, variant_outcomes) = variants.certain_results()?;
+    worst_miss(variant_failures, variant_outcomes, targets)
 }
 
 /// Set if the runs say nothing about a target, or about a part of the cluster.
@@ -127,14 +135,15 @@ fn untested(
 /// The names of those of `systems` that the files do not describe. `used` are their services.
 fn undescribed(cluster: &Cluster<'_>, systems: Systems, used: &[String]) -> Vec<&'static str> {
     let is_probed = |system: System| {
-        let mut own = SERVICES.iter().filter(|(owner, _)| *owner == system);
-        own.any(|(_, start)| used.iter().any(|service| service.starts_with(start)))
+        let has_service = |prefix| used.iter().any(|service| service.starts_with(prefix));
+        SERVICES.iter().any(|(owner, prefix)| *owner == system && has_service(prefix))
     };
     let missing = System::ALL.into_iter().filter(|&(system, _, role)| {
         // HBase needs an HDFS, although its applications write no files.
-        let is_needed = systems.has(system) || system == System::Hdfs && systems.has_namenodes();
+        let is_needed = systems.has(system) || (system == System::Hdfs && systems.has_namenodes());
         let is_invented = is_needed && is_stand_in(&cluster.design(), role);
-        is_invented || systems.has(system) && !is_probed(system)
+        let is_unprobed = systems.has(system) && !is_probed(system);
+        is_invented || is_unprobed
     });
     missing.map(|(_, name, _)| name).collect()
 }
@@ -169,8 +178,10 @@ fn worst_miss(
 ) -> Option<Gap> {
     let missed =
         failures.iter().zip(outcomes).filter(|(_, outcome)| outcome.meets(targets) == Some(false));
+    // Reversed, so that the first of equally long recoveries is named.
     let (failure, outcome) =
         missed.rev().max_by_key(|(_, outcome)| outcome.figures.headline.rto)?;
+
     let (class, samples) = (outcome.class, outcome.samples());
     let measures = [
         (Measure::Rto, &samples.rto, targets.rto(class)),

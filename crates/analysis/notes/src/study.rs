@@ -26,7 +26,7 @@ impl Notes {
                 ),
                 None => Notes::of_runs(&Phrase::verbatim(&cell.disaster), &simulated.records[at]),
             };
-            // A cell without faults has no case, and one of another release has no scenario there.
+            // A cell without faults has no case.
             if cases[at].as_ref().is_none_or(|case| case.scenario.is_none()) {
                 let scenario = study.scenarios[at].iter();
                 own.extend(scenario.flat_map(|it| Notes::of_scenario(it, &study.registry)));

@@ -20,9 +20,10 @@ impl RecoveryModel {
         let name = service.mention();
         let stranded = &self.repairs(record).stranded;
         // A service that uses only the namespace misses no blocks.
-        let stores = self.copies_of(service).stores.iter();
-        let mut needed = stores
-            .filter(|store| store.system != HDFS || store.home().shard_holders().next().is_some());
+        let mut needed = self.copies_of(service).stores.iter().filter(|store| {
+            let has_datanodes = store.home().shard_holders().next().is_some();
+            store.system != HDFS || has_datanodes
+        });
         if needed.any(|store| stranded.contains(&store.name())) {
             return Some(phrase!(
                 "the lost hardware holds the only copy of some data of {name}",
@@ -30,6 +31,7 @@ impl RecoveryModel {
                 name
             ));
         }
+
         if survival == Survival::Mirror && self.deleted_at(record, service).is_some() {
             return Some(phrase!(
                 "the deletion may have reached the last copy that {name} has",
@@ -37,6 +39,7 @@ impl RecoveryModel {
                 name
             ));
         }
+
         let uses_copy = survival == Survival::Mirror || switched_at(record).is_some();
         if uses_copy && self.copies_of(service).keeps_partial_files {
             return Some(phrase!(
@@ -47,6 +50,7 @@ impl RecoveryModel {
                 name,
             ));
         }
+
         if survival == Survival::Home
             && service.measure.loss.is_some()
             && self.fails_over_too_soon(record)
@@ -58,6 +62,7 @@ impl RecoveryModel {
                 name,
             ));
         }
+
         self.missing_restore(service)
     }
 
@@ -79,8 +84,12 @@ impl RecoveryModel {
 
     /// When the files of `service` were first deleted.
     pub(super) fn deleted_at(&self, record: &Record, service: &ServiceRecord) -> Option<SimTime> {
-        let deletions = self.injected(record).filter(|(fault, _)| deletes_files(fault));
-        deletions.filter_map(|(_, run)| run.at).min().filter(|_| service.name.starts_with("hdfs-"))
+        if !service.name.starts_with("hdfs-") {
+            return None;
+        }
+
+        let deletions = self.injected(record).filter(|(planned, _)| deletes_files(planned));
+        deletions.filter_map(|(_, injected)| injected.at).min()
     }
 }
 

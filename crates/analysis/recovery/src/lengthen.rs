@@ -34,17 +34,19 @@ const fn empty_outage(at: SimTime) -> Outage {
 /// The measurements that a service would have with `rto`. A figure without a value changes nothing.
 pub fn measure_with(record: &Record, measured: &Measurement<'_>, rto: Figure) -> ServiceMeasure {
     let mut measure = ServiceMeasure::clone(&measured.measure);
-    let Some(rto) = as_rto(rto).filter(|rto| *rto != measure.rto || measure.damaged) else {
+    let Some(rto) = as_rto(rto) else { return measure };
+    // Requests do not show damaged data, so its outage must be added even if the RTO is the same.
+    if rto == measure.rto && !measure.damaged {
         return measure;
-    };
+    }
 
     // Missing data counts as downtime, although requests for other data are served.
     let is_observed = measure.worst.is_some() && !measure.rto.censored() && !measure.damaged;
-    let worst = *measure.worst.get_or_insert(measure.outages.len());
-    if worst == measure.outages.len() {
+    let worst = *measure.worst.get_or_insert_with(|| {
         // No request has failed, so the outage begins with the disaster.
         measure.outages.push(empty_outage(disaster_at(record)));
-    }
+        measure.outages.len() - 1
+    });
 
     let length = rto.span().saturating_sub(measured.other_interruptions);
     let outage = &mut measure.outages[worst];
@@ -73,14 +75,14 @@ pub(crate) fn level_with(record: &Record, observed: &ServiceLevel, rto: Figure) 
     let mut level = observed.clone();
     let Some(rto) = as_rto(rto) else { return level };
     if level.interruptions.is_empty() {
-        let onset = disaster_at(record);
-        level.add_partial_outage(onset, onset + rto.span(), false);
+        let (onset, is_open) = (disaster_at(record), false);
+        level.add_partial_outage(onset, onset + rto.span(), is_open);
     }
 
-    let worst = level.worst().expect("there is an interruption");
-    let others = level.downtime().span() - level.interruptions[worst].length();
-    let (until_worst, later) = level.interruptions.split_at_mut(worst + 1);
-    let worst = &mut until_worst[worst];
+    let worst_index = level.worst().expect("there is an interruption");
+    let others = level.downtime().span() - level.interruptions[worst_index].length();
+    let (until_worst, later) = level.interruptions.split_at_mut(worst_index + 1);
+    let worst = &mut until_worst[worst_index];
     let end = worst.from + rto.span().saturating_sub(others);
 
     // Later interruptions move too, so that they stay disjoint.

@@ -165,10 +165,11 @@ fn fault_times(record: &Record) -> impl Iterator<Item = SimTime> {
 /// A hung request becomes bad after one threshold, and its outage is attributed to the last fault
 /// within another. Downtime is a sum, so the errors of all outages add up.
 fn earlier_onsets(record: &Record, service: &ServiceRecord) -> SimDuration {
-    let reach = service.measure.outage_threshold.times(2);
+    let attribution_window = service.measure.outage_threshold.times(2);
     let onsets = BTreeSet::from_iter(service.measure.outages.iter().map(|outage| outage.onset));
     let errors = onsets.into_iter().filter_map(|onset| {
-        fault_times(record).map(|at| elapsed(at, onset)).filter(|gap| *gap <= reach).max()
+        let gaps = fault_times(record).map(|fault_at| elapsed(fault_at, onset));
+        gaps.filter(|gap| *gap <= attribution_window).max()
     });
     errors.fold(SimDuration::ZERO, SimDuration::saturating_add)
 }
@@ -182,23 +183,27 @@ fn split_outage(_: &Record, service: &ServiceRecord) -> SimDuration {
 /// The source keeps the writes that its copy skipped, so the last fault may be what lost them.
 fn later_loss_of_source(record: &Record, service: &ServiceRecord) -> SimDuration {
     let has_gap = record.evidence.mirror_lags.iter().any(|lag| 0 < lag.never_copied);
-    let loss = service.measure.loss.filter(|_| has_gap);
-    let excess = loss.and_then(|loss| {
-        let age = elapsed(loss.oldest_lost?, fault_times(record).max()?);
-        Some(age.saturating_sub(loss.span()))
-    });
-    excess.unwrap_or_default()
+    if has_gap
+        && let Some(loss) = service.measure.loss
+        && let Some(oldest_lost) = loss.oldest_lost
+        && let Some(last_fault) = fault_times(record).max()
+    {
+        return elapsed(oldest_lost, last_fault).saturating_sub(loss.span());
+    }
+    SimDuration::ZERO
 }
 
 /// The writes that may be lost can be older or newer than those that are known to be.
 fn possible_loss(record: &Record, service: &ServiceRecord) -> SimDuration {
     let period = record.evidence.possible_losses.get(&service.name);
-    let excess = period.zip(service.measure.loss).map(|(&[first, last], loss)| {
-        let end = fault_times(record).fold(last, SimTime::max);
-        // One more lost write can miss an objective on their number, whatever its age.
-        elapsed(first, end).saturating_sub(loss.span()).max(SimDuration::from_millis(1))
-    });
-    excess.unwrap_or_default()
+    let (Some(&[first_write, last_write]), Some(loss)) = (period, service.measure.loss) else {
+        return SimDuration::ZERO;
+    };
+
+    let end = fault_times(record).fold(last_write, SimTime::max);
+    let excess = elapsed(first_write, end).saturating_sub(loss.span());
+    // One more lost write can miss an objective on their number, whatever its age.
+    excess.max(SimDuration::from_millis(1))
 }
 
 /// Whether the run has lost a write in a way that the audit of one of its services cannot see.

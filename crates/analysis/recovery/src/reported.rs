@@ -24,8 +24,8 @@ use crate::{Estimate, Figure, RecoveryModel, is_unrecovered, switched_at};
 /// One service at one level, beside what is computed for it.
 struct Computed<'a> {
     measured: Measurement<'a>,
-    /// `None` if the service needs a repair or a reload of lost data, which objectives do not
-    /// assume.
+    /// The recovery without a repair or a reload of lost data, which objectives do not assume.
+    /// `None` if the service needs either.
     unaided: Option<Estimate>,
     /// `None` unless the service is restored, or all its data is damaged.
     restored: Option<Estimate>,
@@ -86,7 +86,8 @@ fn leave_unrecovered(measure: &mut ServiceMeasure) {
 /// The same for its service level.
 fn leave_down(level: &mut ServiceLevel, run: &Record) {
     let from = level.interruptions.last().map_or(run.ended_at, |last| last.to);
-    level.add_partial_outage(from, run.ended_at.max(from), true);
+    let is_open = true;
+    level.add_partial_outage(from, run.ended_at.max(from), is_open);
     level.waiting_for.push("its data, which the running cluster lacks".to_owned());
 }
 
@@ -94,8 +95,10 @@ impl RecoveryModel {
     fn computed<'a>(&self, run: &Record, measured: Measurement<'a>) -> Computed<'a> {
         let has_recovered = !is_unrecovered(run, &measured.service.name, &measured.measure);
         let estimate = has_recovered.then(|| self.observed_estimate(run, &measured));
+        // Data that is lost for good must be reloaded from its source, which no run measures.
+        let needs_reload = |estimate: &Estimate| estimate.rpo == Figure::PERMANENT;
         Computed {
-            unaided: estimate.filter(|estimate| estimate.rpo != Figure::PERMANENT),
+            unaided: estimate.filter(|estimate| !needs_reload(estimate)),
             restored: self.restored_estimate(run, &measured),
             measured,
         }
@@ -104,11 +107,17 @@ impl RecoveryModel {
     /// Whether a cluster without the service's data answers its requests, which is no recovery.
     fn lacks_data(&self, run: &Record, computed: &Computed<'_>, measure: &ServiceMeasure) -> bool {
         match &computed.restored {
-            Some(restored) => restored.rpo == Figure::PERMANENT || restored.rto == Figure::UNKNOWN,
+            Some(restored) => {
+                let has_no_good_copy = restored.rpo == Figure::PERMANENT;
+                let has_no_restore_time = restored.rto == Figure::UNKNOWN;
+                has_no_good_copy || has_no_restore_time
+            }
             None => {
                 let is_standby_empty =
                     self.copies_of(computed.measured.service).empty_standby.is_some();
-                switched_at(run).is_some() && is_standby_empty && measure.worst.is_some()
+                // A service that never went down is still served by its own cluster.
+                let has_moved_to_standby = switched_at(run).is_some() && measure.worst.is_some();
+                has_moved_to_standby && is_standby_empty
             }
         }
     }

@@ -8,6 +8,8 @@ use hadr_measure::service_level::{Interruption, ServiceLevel};
 
 use crate::record::{Outage, Phase, Record, Rto, ServiceMeasure, ServiceRecord};
 
+const UNTRACED_PHASE: &str = "rest";
+
 /// One service of a run, by the definition of the RTO that `level` names.
 #[derive(Clone, Debug)]
 pub struct Measurement<'a> {
@@ -19,7 +21,8 @@ pub struct Measurement<'a> {
     pub measure: Cow<'a, ServiceMeasure>,
     /// The breakdown of the RTO.
     pub phases: Cow<'a, [Phase]>,
-    /// The part of the RTO that lies outside the worst outage. Only the service level has one.
+    /// The part of the RTO that lies outside the worst interruption, which is the unfinished one or
+    /// else the longest. Only the service level has such a part.
     pub other_interruptions: SimDuration,
 }
 
@@ -57,27 +60,33 @@ fn of_interruptions<'a>(service: &'a ServiceRecord, observed: &ServiceLevel) -> 
         ..service.measure.clone()
     };
 
+    let worst_length = observed.worst().map(|worst| observed.interruptions[worst].length());
+    let other_interruptions = downtime.span() - worst_length.unwrap_or_default();
+
     let mut phases = phases_of_longest(service, observed).to_vec();
     // The phases of an interruption that has not ended cannot add up to its length.
     if !observed.is_down() {
-        let longest = observed.rto().span();
-        let traced = phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
-        let remainders = [
-            ("rest", longest.saturating_sub(traced)),
-            (Record::OTHER_INTERRUPTIONS, downtime.span() - longest),
-        ];
-        for (name, span) in remainders.into_iter().filter(|(_, span)| !span.is_zero()) {
-            phases.push(Phase { name: name.to_owned(), span, parts: Vec::new() });
-        }
+        pad_to_downtime(&mut phases, worst_length.unwrap_or_default(), other_interruptions);
     }
 
-    let worst_length = observed.worst().map(|worst| observed.interruptions[worst].length());
     Measurement {
         service,
         level: RtoLevel::Service,
         measure: Cow::Owned(measure),
         phases: Cow::Owned(phases),
-        other_interruptions: downtime.span() - worst_length.unwrap_or_default(),
+        other_interruptions,
+    }
+}
+
+/// Adds the untraced part of the longest interruption to its phases, and then the shorter ones.
+fn pad_to_downtime(phases: &mut Vec<Phase>, longest: SimDuration, others: SimDuration) {
+    let traced = phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
+    let untraced = longest.saturating_sub(traced);
+
+    for (name, span) in [(UNTRACED_PHASE, untraced), (Record::OTHER_INTERRUPTIONS, others)] {
+        if !span.is_zero() {
+            phases.push(Phase { name: name.to_owned(), span, parts: Vec::new() });
+        }
     }
 }
 
@@ -91,8 +100,8 @@ fn phases_of_longest<'a>(service: &'a ServiceRecord, observed: &'a ServiceLevel)
             interruption.from <= outage.onset && interruption.to == outage.to
         });
 
-    let is_worst_outage =
-        observed.rto() == service.measure.rto || contains_outage && observed.phases.is_empty();
+    let has_same_length = observed.rto() == service.measure.rto;
+    let is_worst_outage = has_same_length || (contains_outage && observed.phases.is_empty());
     if is_worst_outage { &service.phases } else { &observed.phases }
 }
 

@@ -139,6 +139,12 @@ pub struct FaultRecord {
 }
 
 impl FaultRecord {
+    /// `None` if the fault was skipped or has not healed.
+    pub fn length(&self) -> Option<SimDuration> {
+        let (start, end) = (self.at?, self.until?);
+        Some(end.since_start().saturating_sub(start.since_start()))
+    }
+
     /// The processes that it hit, directly or through their host. A fault whose target is a whole
     /// rack or site names none.
     pub fn processes_hit<'a>(

@@ -62,16 +62,23 @@ impl Record {
     pub(crate) fn limit_hiding(&self, objective: &Objective, value: u64) -> Option<&Undecided> {
         let Dependence { on, is_duration } = dependence(objective.measure);
         let highest_allowed = objective.bound.high?;
-        if objective.measure == Measure::SplitBrain && DIVERGENCE <= highest_allowed {
+        // No run can exceed the highest grade.
+        if objective.measure == Measure::SplitBrain && highest_allowed >= DIVERGENCE {
             return None;
         }
 
         // Independent delays can follow each other, so their excesses add up.
-        let mut at_most = is_duration.then_some(value);
-        on.iter().flat_map(|figure| self.undecided_on(*figure)).find(|limit| {
-            let bounds = at_most.zip(limit.excess.bound());
-            at_most = bounds.map(|(sum, excess)| sum.saturating_add(excess.as_nanos()));
-            at_most.is_none_or(|at_most| highest_allowed < at_most)
-        })
+        let mut at_most = value;
+        for limit in on.iter().flat_map(|figure| self.undecided_on(*figure)) {
+            match limit.excess.bound() {
+                Some(excess) if is_duration => at_most = at_most.saturating_add(excess.as_nanos()),
+                // A bound in time says nothing about a count or a grade.
+                Some(_) | None => return Some(limit),
+            }
+            if at_most > highest_allowed {
+                return Some(limit);
+            }
+        }
+        None
     }
 }

@@ -25,6 +25,9 @@ pub enum Activation {
 
 /// A warm-up below the default was chosen to study the start itself.
 const DEFAULT: SimDuration = SimDuration::from_secs(30);
+/// The warm-ups that a system without automatic failover needs.
+const UNTIL_CLIENTS_RETRY: SimDuration = SimDuration::from_secs(60);
+const UNTIL_DAEMONS_START: SimDuration = SimDuration::from_secs(180);
 /// A warm-up of this length is meant to cover the design's copies.
 const COVERS_COPIES: SimDuration = SimDuration::from_secs(600);
 /// Rarer copies would make every run too slow, so they get a warning instead.
@@ -50,37 +53,44 @@ pub fn duration_of(key: &dyn Key, config: &Config) -> Option<SimDuration> {
 }
 
 /// Omits an interval of zero, which means continuous or on demand.
-pub fn periodic_copies<'a>(of: &'a Scenario, vocabulary: &Vocabulary) -> Vec<PeriodicCopy<'a>> {
+pub fn periodic_copies<'a>(
+    scenario: &'a Scenario,
+    vocabulary: &Vocabulary,
+) -> Vec<PeriodicCopy<'a>> {
     let copy = |process: &'a ProcessSpec, name: &'static str| {
         let mut keys = vocabulary.sections.iter().flat_map(|section| section.keys);
         let key = *keys.find(|key| key.name() == name)?;
-        let config = of.settings.config_of(process).scoped(process.group.as_deref(), None);
+        let config = scenario.settings.config_of(process).scoped(process.group.as_deref(), None);
         let interval = duration_of(key, &config).filter(|interval| !interval.is_zero())?;
         let is_default = config.explicit_setting(key).is_none();
         Some(PeriodicCopy { process, key: name, interval, is_default })
     };
 
     let mut copies = Vec::new();
-    for &CopyInterval { role, key } in of.facts.rows() {
-        let jobs = of.topology.processes.iter().filter(|process| process.built_by == role);
+    for &CopyInterval { role, key } in scenario.facts.rows() {
+        let jobs = scenario.topology.processes.iter().filter(|process| process.built_by == role);
         copies.extend(jobs.filter_map(|job| copy(job, key)));
     }
     copies
 }
 
 /// The scenario's warm-up, lengthened if the start would otherwise be measured.
-pub(crate) fn needed(of: &Scenario, vocabulary: &Vocabulary) -> SimDuration {
-    let given = of.run.warm_up;
-    if COVERS_COPIES <= given {
-        let changed = periodic_copies(of, vocabulary).into_iter().filter(|copy| !copy.is_default);
+pub(crate) fn needed(scenario: &Scenario, vocabulary: &Vocabulary) -> SimDuration {
+    let given = scenario.run.warm_up;
+    if given >= COVERS_COPIES {
+        // An interval that the user has raised past the warm-up would leave the standby no copy.
+        let changed =
+            periodic_copies(scenario, vocabulary).into_iter().filter(|copy| !copy.is_default);
         let missed = changed
             .map(|copy| copy.interval)
             .filter(|interval| (given..=INTERVAL_MAX).contains(interval));
         return missed.max().map_or(given, |interval| interval + COPY_TIME);
     }
 
-    let activation = of.facts.rows::<Activation>();
-    if given < DEFAULT || !of.faults.iter().any(|fault| is_first_activation(fault, activation)) {
+    let activation = scenario.facts.rows::<Activation>();
+    if given < DEFAULT
+        || !scenario.faults.iter().any(|fault| is_first_activation(fault, activation))
+    {
         return given;
     }
 
@@ -91,7 +101,8 @@ pub(crate) fn needed(of: &Scenario, vocabulary: &Vocabulary) -> SimDuration {
             .iter()
             .any(|fact| matches!(fact, Activation::WaitingRole(role) if *role == process.role))
     };
-    given.max(DEFAULT.times(if of.topology.processes.iter().any(waits) { 6 } else { 2 }))
+    let has_waiting_daemons = scenario.topology.processes.iter().any(waits);
+    given.max(if has_waiting_daemons { UNTIL_DAEMONS_START } else { UNTIL_CLIENTS_RETRY })
 }
 
 fn is_first_activation(fault: &Fault, activation: &[Activation]) -> bool {

@@ -152,13 +152,13 @@ impl CellAssessment {
 }
 
 /// The stricter of `--rpo` and the design's own objectives for `service`.
-fn rpo_target(cell: &Cell, service: &str, given: Option<Seconds>) -> Option<Seconds> {
+fn rpo_target(cell: &Cell, service: &str, from_flag: Option<Seconds>) -> Option<Seconds> {
     let own = cell.asked.objectives.iter().filter(|objective| {
         objective.measure == Measure::Rpo
             && objective.service.as_ref().is_none_or(|name| name == service)
     });
     let bounds = own.filter_map(|objective| objective.bound.high).map(SimDuration::from_nanos);
-    bounds.map(Seconds).chain(given).min()
+    bounds.map(Seconds).chain(from_flag).min()
 }
 
 /// The fields of a cell in `hadr.compare/1`, which docs/reference/output.md describes.

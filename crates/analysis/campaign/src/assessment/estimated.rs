@@ -12,6 +12,7 @@ use hadr_recovery::{
 };
 use hadr_runner::Record;
 use hadr_runner::measurement::Measurement;
+use hadr_runner::record::FaultRecord;
 
 use super::downtime::any_service_down;
 use super::impact::further_interruptions;
@@ -25,7 +26,7 @@ const COARSE_SERVICE: &str = "yarn-job";
 const FINE_SERVICE: &str = "yarn-submit";
 const WORKER_ROLE: &str = "nodemanager";
 
-/// One run. Its three lists are by service.
+/// One run. Its three lists have one entry for each service, in the order of the record.
 #[derive(Clone)]
 struct Run<'a> {
     record: &'a Record,
@@ -70,7 +71,7 @@ fn with_finer_bound(record: &Record, estimates: &[Estimate]) -> Vec<Figure> {
     let bound = fine.map(|service| Seconds(resolution(&service.measure)));
     Vec::from_iter(estimates.iter().map(|Estimate { service, rto, .. }| {
         let is_coarse_bound = service == COARSE_SERVICE && rto.kind == FigureKind::Below;
-        Figure { s: bound.filter(|_| is_coarse_bound).or(rto.s), ..*rto }
+        if is_coarse_bound && bound.is_some() { Figure { s: bound, ..*rto } } else { *rto }
     }))
 }
 
@@ -109,14 +110,18 @@ impl<'a> Estimated<'a> {
     ) -> Self {
         let records = case.runs.records();
         let is_injected = !records.iter().all(Record::faults_were_ineffective);
+
+        // The finer bound holds for jobs only if no worker failed; see `COARSE_SERVICE`.
         let mut services = records.iter().flat_map(|record| &record.services);
         let has_jobs = services.any(|service| service.name == COARSE_SERVICE);
         let are_workers_spared =
             has_jobs && case.scenario.is_some() && !case.roles_hit().contains(WORKER_ROLE);
 
+        // A run is restated if its failover can be retimed for these operators. Unless some run
+        // can be, no run is set aside as outpaced.
         let timed = model.with_operator_time(operator_time);
         let is_quantile = matches!(operator_time, OperatorTime::Quantile(_));
-        let finish_in_time = is_quantile && counted_runs(records).any(|run| timed.restates(run));
+        let is_any_restated = is_quantile && counted_runs(records).any(|run| timed.restates(run));
 
         let runs = counted_runs(records).filter(|_| is_injected).map(|record| {
             let measurements = Vec::from_iter(record.measurements(level));
@@ -127,7 +132,7 @@ impl<'a> Estimated<'a> {
                 false => estimates.iter().map(|estimate| estimate.rto).collect(),
             };
             let is_outpaced =
-                finish_in_time && !timed.restates(record) && timed.has_slower_operators(record);
+                is_any_restated && !timed.restates(record) && timed.has_slower_operators(record);
             Run { record, measurements, estimates, rtos, is_outpaced }
         });
         Estimated { case, model, level, runs: runs.collect(), at_other_speeds: None }
@@ -146,9 +151,9 @@ impl<'a> Estimated<'a> {
         for Run { record, estimates, rtos, .. } in &mut self.runs {
             for (Estimate { service, rto, .. }, counted) in estimates.iter_mut().zip(rtos) {
                 let level = record.evidence.services.get(service).filter(|level| !level.is_down());
-                let further = level.map(further_interruptions).unwrap_or_default();
+                let Seconds(further) = level.map(further_interruptions).unwrap_or_default();
                 for figure in [rto, counted] {
-                    figure.s = figure.s.map(|sum| Seconds(sum.0.saturating_sub(further.0)));
+                    figure.s = figure.s.map(|Seconds(sum)| Seconds(sum.saturating_sub(further)));
                 }
             }
         }
@@ -159,9 +164,8 @@ impl<'a> Estimated<'a> {
     pub(super) fn samples(&self) -> Samples {
         let mut samples = self.no_samples(Self::samples);
         for Run { record, measurements, estimates, rtos, .. } in self.sampled_runs() {
-            let counted = estimates.iter().zip(rtos);
-            let counted =
-                Vec::from_iter(counted.map(|(own, &rto)| Estimate { rto, ..own.clone() }));
+            let with_rto = |(estimate, &rto): (&Estimate, _)| Estimate { rto, ..estimate.clone() };
+            let counted = Vec::from_iter(estimates.iter().zip(rtos).map(with_rto));
             samples.add(record, measurements.iter().zip(&counted));
         }
         samples
@@ -198,8 +202,8 @@ impl<'a> Estimated<'a> {
 
     /// The last estimate that has `rpo`, which may be the worst figure of the runs as simulated.
     pub(super) fn with_rpo(&self, rpo: Figure) -> Option<&Estimate> {
-        let own = self.estimates().filter(|estimate| estimate.rpo == rpo).last();
-        own.or_else(|| self.at_other_speeds.as_ref()?.as_simulated.with_rpo(rpo))
+        let at_this_speed = self.estimates().filter(|estimate| estimate.rpo == rpo).last();
+        at_this_speed.or_else(|| self.at_other_speeds.as_ref()?.as_simulated.with_rpo(rpo))
     }
 
     pub(super) fn records(&self) -> impl Iterator<Item = &'a Record> {
@@ -227,7 +231,7 @@ impl<'a> Estimated<'a> {
     /// The last run and service that have `rto`.
     fn with_rto(&self, rto: Figure) -> Option<(&Run<'a>, &Estimate)> {
         self.runs.iter().rev().find_map(|run| {
-            let index = run.rtos.iter().rposition(|own| *own == rto)?;
+            let index = run.rtos.iter().rposition(|service_rto| *service_rto == rto)?;
             Some((run, &run.estimates[index]))
         })
     }
@@ -238,21 +242,25 @@ impl<'a> Estimated<'a> {
     }
 
     pub(super) fn rto_phases(&self, rto: Figure) -> Vec<LabelledPhase> {
-        let slowest = self.with_rto(rto);
-        slowest.map(|(run, own)| with_operator_phases(own, &run.estimates)).unwrap_or_default()
+        let Some((run, slowest)) = self.with_rto(rto) else { return Vec::new() };
+        with_operator_phases(slowest, &run.estimates)
     }
 
-    /// Whether the service with `rto` recovered only once the last fault had ended, and then soon.
+    /// Whether the service with `rto` was down for about as long as the longest fault lasted.
     pub(super) fn lasts_whole_fault(&self, rto: Figure) -> bool {
         let Some((run, estimate)) = self.with_rto(rto) else { return false };
         // Without phases, the figure is only a bound.
-        let Some(Seconds(outage)) = rto.s.filter(|_| !estimate.rto_phases.is_empty()) else {
+        if estimate.rto_phases.is_empty() {
+            return false;
+        }
+
+        let longest_fault = run.record.failures().filter_map(FaultRecord::length).max();
+        let (Some(Seconds(outage)), Some(longest_fault)) = (rto.s, longest_fault) else {
             return false;
         };
-
-        let faults = run.record.failures();
-        let lengths = faults.filter_map(|fault| Some(fault.until?.max(fault.at?).since(fault.at?)));
-        lengths.max().is_some_and(|longest| (longest..longest.scaled(5, 4)).contains(&outage))
+        // After the fault ends, the service may need a quarter of that time again to recover.
+        let with_recovery = longest_fault.scaled(5, 4);
+        (longest_fault..with_recovery).contains(&outage)
     }
 
     /// By run, the time in which any service is down.

@@ -107,35 +107,44 @@ fn p95(sample: &Sample) -> Figure {
     sample.at_rank(Level::P95.rank(sample.runs().max(1)))
 }
 
+/// By more than a fifth and two seconds. Smaller differences are common between seeds.
+fn is_clearly_longer(rto: Figure, other: Figure) -> bool {
+    /// Stands for a figure without a value, and leaves room to add the margin.
+    const ENDLESS_MS: u64 = u64::MAX / 2;
+    let ms = |figure: Figure| figure.s.map_or(ENDLESS_MS, |Seconds(time)| time.as_millis());
+    let margin_ms = ms(other) / 5 + 2_000;
+
+    // A bound only says how often the service was probed.
+    rto.kind != FigureKind::Below && ms(rto) > ms(other) + margin_ms
+}
+
 impl RecoveryTimes {
-    /// Whether a service is slower than in `other` by more than a fifth and two seconds. Smaller
-    /// differences are common between seeds.
+    /// Whether a service is clearly slower than in `other`.
     pub fn is_slower_than(&self, other: &RecoveryTimes) -> bool {
-        let ms = |figure: Figure| figure.s.map_or(u64::MAX / 2, |rto| rto.0.as_millis());
-        // A bound only says how often the service was probed.
-        let is_slower = |(own, other): (Figure, Figure)| {
-            own.kind != FigureKind::Below && ms(other) + ms(other) / 5 + 2_000 < ms(own)
-        };
+        if is_clearly_longer(self.rto, other.rto) {
+            return true;
+        }
+
         // A service that waits for a repair either way must not hide the others.
-        is_slower((self.rto, other.rto))
-            || self.needs_operator
-                && other.needs_operator
-                && self.unaided_rto.zip(other.unaided_rto).is_some_and(is_slower)
+        let both_need_operator = self.needs_operator && other.needs_operator;
+        let unaided = self.unaided_rto.zip(other.unaided_rto);
+        both_need_operator && unaided.is_some_and(|(own, other)| is_clearly_longer(own, other))
     }
 
     fn of(runs: &Estimated<'_>, percentile: impl Fn(&Sample) -> Figure) -> Self {
         let rto = percentile(&runs.samples().rto);
         let rto_phases = runs.rto_phases(rto);
-        let needs_operator = rto_phases.iter().any(|phase| phase.computed)
-            || rto == Figure::UNKNOWN && runs.has_failed_repair();
+        let includes_repair = rto_phases.iter().any(|phase| phase.computed);
+        let needs_operator =
+            includes_repair || (rto == Figure::UNKNOWN && runs.has_failed_repair());
 
-        let own_rto = |name: &str| (name.to_owned(), percentile(&runs.samples_of(name).rto));
+        let service_rto = |name: &str| (name.to_owned(), percentile(&runs.samples_of(name).rto));
         let unaided = runs.estimates().filter(|estimate| !estimate.has_computed_phase());
         let unaided_rtos = unaided.map(|estimate| estimate.rto).filter(|rto| rto.s.is_some());
         RecoveryTimes {
             rto,
             rto_service: runs.slowest_service(rto),
-            rto_by_service: runs.service_names().into_iter().map(own_rto).collect(),
+            rto_by_service: runs.service_names().into_iter().map(service_rto).collect(),
             unaided_rto: unaided_rtos.max(),
             needs_operator,
             rto_phases,
@@ -183,12 +192,13 @@ impl ServiceFigures {
         let samples = judged.samples_of(name);
         let p95_rto = |runs: &Estimated<'_>| p95(&runs.samples_of(name).rto);
         let services = judged.records().flat_map(|run| &run.services);
-        let own = services.filter(|service| service.name == name);
+        let in_each_run = services.filter(|service| service.name == name);
+        let resolutions = in_each_run.map(|service| Seconds(resolution(&service.measure)));
         let levels = judged.records().filter_map(|run| run.evidence.services.get(name));
         ServiceFigures {
             rto: p95_rto(&at_p95.full_recovery),
             rpo: samples.rpo.worst(),
-            resolution_s: own.map(|service| Seconds(resolution(&service.measure))).max(),
+            resolution_s: resolutions.max(),
             service_rto: Some(p95_rto(&at_p95.longest_interruption)),
             service_downtime: Some(p95_rto(&at_p95.all_interruptions)),
             headline: Some(Headline::of(&samples, targets.confidence)),
@@ -206,26 +216,31 @@ impl CellFigures {
             Estimated::for_targets(case, model, level, targets.confidence)
         });
         let at_p95 = AtP95::of(&estimated);
-        let chosen = &estimated[targets.level()];
-        let judged = JudgedFigures::of_runs(chosen, targets);
+        let at_target_level = &estimated[targets.level()];
+        let judged = JudgedFigures::of_runs(at_target_level, targets);
 
         let rpo = judged.samples.rpo.worst();
         let phases_of_rpo = |rpo| {
-            chosen.with_rpo(rpo).map(|estimate| estimate.rpo_phases.clone()).unwrap_or_default()
+            at_target_level
+                .with_rpo(rpo)
+                .map(|estimate| estimate.rpo_phases.clone())
+                .unwrap_or_default()
         };
-        let lossy = chosen.estimates().filter(|estimate| is_loss(estimate.rpo));
+        let lossy = at_target_level.estimates().filter(|estimate| is_loss(estimate.rpo));
 
         let levels = counted_runs(runs.records()).flat_map(|run| run.evidence.services.values());
         let degradations = levels.filter_map(|level| Some(level.degradation?.duration));
-        let mut hidden = chosen.records().flat_map(|run| run.undecided_on(Affects::SplitBrain));
-        let mut phases = chosen.estimates().flat_map(|estimate| &estimate.rto_phases);
-        let service =
-            |name: &str| (name.to_owned(), ServiceFigures::of(name, chosen, &at_p95, targets));
+        let mut split_brain_limits =
+            at_target_level.records().flat_map(|run| run.undecided_on(Affects::SplitBrain));
+        let mut phases = at_target_level.estimates().flat_map(|estimate| &estimate.rto_phases);
+        let service_figures = |name: &str| {
+            (name.to_owned(), ServiceFigures::of(name, at_target_level, &at_p95, targets))
+        };
         let on_average = estimated.full_recovery.with_operator_time(OperatorTime::Mean);
 
         let figures = CellFigures {
             runs: runs.count(),
-            headline: RecoveryTimes::of(chosen, tail),
+            headline: RecoveryTimes::of(at_target_level, tail),
             full_recovery: RecoveryTimes::of(&at_p95.full_recovery, p95),
             service_rto: tail(&estimated.service.clone().longest_only().samples().rto),
             service_downtime: tail(&estimated.service.samples().rto),
@@ -234,14 +249,14 @@ impl CellFigures {
             rpo,
             rpo_phases: phases_of_rpo(rpo),
             tail_rpo_phases: phases_of_rpo(tail(&judged.samples.rpo)),
-            rpo_service: chosen.with_rpo(rpo).map(|estimate| estimate.service.clone()),
+            rpo_service: at_target_level.with_rpo(rpo).map(|estimate| estimate.service.clone()),
             lossy_services: lossy.map(|estimate| estimate.service.clone()).collect(),
             split_brain: split_brain::worst(model, runs.records()),
-            split_brain_limit: hidden.next().cloned(),
+            split_brain_limit: split_brain_limits.next().cloned(),
             degraded: degradations.max().unwrap_or_default(),
             needs_repair: phases.any(is_repair),
             aftermath: Aftermath::of(case),
-            services: chosen.service_names().into_iter().map(service).collect(),
+            services: at_target_level.service_names().into_iter().map(service_figures).collect(),
             downtime: mean(on_average.downtimes()),
             permanent_losses: at_p95.full_recovery.permanent_losses(),
             judged,
@@ -256,8 +271,8 @@ impl CellFigures {
         let rto = Figure::value(repair.s.0);
         for times in [&mut self.headline, &mut self.full_recovery] {
             for name in services {
-                let own = times.rto_by_service.entry(name.clone()).or_insert(rto);
-                *own = rto.max(*own);
+                let service_rto = times.rto_by_service.entry(name.clone()).or_insert(rto);
+                *service_rto = rto.max(*service_rto);
             }
             if times.rto < rto {
                 (times.rto, times.rto_phases) = (rto, vec![repair.clone()]);

@@ -83,12 +83,14 @@ struct Observation {
 }
 
 impl Observation {
+    /// Sorts below every other observation, so any of them replaces it as the worst.
     const NONE: Observation = Observation {
         figure: Figure::NO_WRITES,
         at_least: Figure::NO_WRITES,
         at_most: Figure::NO_WRITES,
     };
 
+    /// `is_complete` says whether the run could show all that happened to the service.
     fn new(figure: Figure, is_complete: bool) -> Observation {
         let is_exact = !matches!(figure.kind, FigureKind::Unknown | FigureKind::Below);
         let at_least = if is_exact { figure } else { Figure::NO_WRITES };
@@ -101,9 +103,11 @@ impl Observation {
         if self.figure == Figure::NO_WRITES {
             return self;
         }
-        let bounds = self.at_most.s.zip(limit.excess.bound());
-        let sum = bounds.map(|(own, excess)| own.0.saturating_add(excess));
-        Observation { at_most: sum.map_or(Figure::UNKNOWN, Figure::value), ..self }
+        let at_most = match (self.at_most.s, limit.excess.bound()) {
+            (Some(Seconds(bound)), Some(excess)) => Figure::value(bound.saturating_add(excess)),
+            (None, _) | (_, None) => Figure::UNKNOWN,
+        };
+        Observation { at_most, ..self }
     }
 
     fn worst(self, other: Observation) -> Observation {
@@ -166,16 +170,18 @@ impl Sample {
 
     /// The verdicts on all possible targets, in ascending order from a target of zero.
     pub fn thresholds(&self, confidence: Confidence) -> Vec<Threshold> {
-        let values = self.runs.iter().flat_map(|run| [run.at_most.s, run.at_least.s]).flatten();
-        let mut values = Vec::from_iter(values.chain([Seconds(SimDuration::ZERO)]));
-        values.sort_unstable();
+        // The verdict can change only where the target reaches the bound of a run.
+        let bounds = self.runs.iter().flat_map(|run| [run.at_most.s, run.at_least.s]).flatten();
+        let mut targets = Vec::from_iter(bounds.chain([Seconds(SimDuration::ZERO)]));
+        targets.sort_unstable();
 
         // A longer target never has a worse verdict, so equal verdicts are adjacent.
-        let (mut rest, mut thresholds) = (&values[..], Vec::new());
+        let (mut rest, mut thresholds) = (&targets[..], Vec::new());
         while let Some(&from_s) = rest.first() {
             let verdict = self.verdict(from_s, confidence);
             thresholds.push(Threshold { from_s, verdict });
-            rest = &rest[rest.partition_point(|&at| self.verdict(at, confidence) == verdict)..];
+            let has_same_verdict = |target: &Seconds| self.verdict(*target, confidence) == verdict;
+            rest = &rest[rest.partition_point(has_same_verdict)..];
         }
         thresholds
     }
@@ -232,8 +238,8 @@ impl Sample {
     }
 
     pub fn median(&self) -> Figure {
-        let own = || self.at_rank(Level::MEDIAN.rank(self.runs().max(1)));
-        self.extremes.map_or_else(own, |extremes| extremes.median)
+        let of_runs = || self.at_rank(Level::MEDIAN.rank(self.runs().max(1)));
+        self.extremes.map_or_else(of_runs, |extremes| extremes.median)
     }
 
     /// The figure that more than half of the runs stay within. The median of two runs is the
@@ -248,8 +254,8 @@ impl Sample {
     }
 
     pub fn worst(&self) -> Figure {
-        let own = self.at_rank(self.runs().saturating_sub(1));
-        self.extremes.map_or(own, |extremes| own.max(extremes.worst))
+        let of_runs = self.at_rank(self.runs().saturating_sub(1));
+        self.extremes.map_or(of_runs, |extremes| of_runs.max(extremes.worst))
     }
 
     /// No quantile hides a run that is unknown or lost the data.
@@ -343,9 +349,10 @@ impl Samples {
         has_operator: bool,
     ) {
         let missing = missing_evidence(record, measured);
-        let reason = missing.as_ref().or(estimate.undecided.as_ref().map(|own| &own.reason));
-        let unmeasured = |affects, otherwise| {
-            Undecided::unmeasured(affects, reason.cloned().unwrap_or(otherwise))
+        let reason =
+            missing.as_ref().or(estimate.undecided.as_ref().map(|undecided| &undecided.reason));
+        let unmeasured = |affects: Affects, default_reason: Phrase| {
+            Undecided::unmeasured(affects, reason.cloned().unwrap_or(default_reason))
         };
 
         let mut rto = Observation::new(estimate.rto, missing.is_none());

@@ -56,10 +56,11 @@ fn suffixes(node: &Node, sites: &[Site]) -> Read<BTreeMap<usize, String>> {
         expected(node, "a table").hint("write suffixes = { north = \"standby-2\" }")
     })?;
     let entries = table.iter().map(|(name, entry)| {
+        // The first site is production, which has no suffix.
         let candidates = || sites[1..].iter().map(|site| site.name.as_str());
         let unknown = || SpannedError::unknown(entry.place, "candidate site", name, candidates());
-        let at = candidates().position(|known| known == name).ok_or_else(unknown)?;
-        Ok((1 + at, names::id(&entry.node)?))
+        let candidate = candidates().position(|known| known == name).ok_or_else(unknown)?;
+        Ok((1 + candidate, names::id(&entry.node)?))
     });
     entries.collect()
 }
@@ -88,10 +89,11 @@ pub(super) fn read(
 ) -> Read<Vec<Application>> {
     let (mut all, mut tables) = (Vec::<Application>::new(), Vec::new());
     for node in estate.tables(&top::APPLICATION, APPLICATIONS_MAX)? {
-        let own = Fields::new(node, &application::TABLE)?;
-        let name = own.unique_name(&application::NAME, all.iter().map(|other| &other.name))?;
-        let line = sources.line_and_column(node.place).0;
-        let given_id = own.optional(&application::ID)?;
+        let fields = Fields::new(node, &application::TABLE)?;
+        let name = fields.unique_name(&application::NAME, all.iter().map(|other| &other.name))?;
+        let (line, _column) = sources.line_and_column(node.place);
+
+        let given_id = fields.optional(&application::ID)?;
         let default_id = || names::unreserved(names::default_id(&name, "app"));
         let id = given_id.clone().unwrap_or_else(default_id);
         if let Some(other) = all.iter().find(|other| other.id == id) {
@@ -103,36 +105,40 @@ pub(super) fn read(
             return Err(SpannedError::at(node.place, message).hint(hint));
         }
 
-        let application = read_application(own, estate, sites, clusters)?;
+        let application = read_application(fields, estate, sites, clusters)?;
         let cluster = &mut clusters[application.cluster];
-        if cluster.name.is_none() {
-            let cluster_id = own.optional(&application::CLUSTER_ID)?;
+        let is_dedicated = cluster.name.is_none();
+        if is_dedicated {
+            let cluster_id = fields.optional(&application::CLUSTER_ID)?;
             cluster.names = ClusterName::of(&name, cluster_id.or(given_id));
-        } else if own.node_of(&application::CLUSTER_ID).is_some() {
-            let error = own.error(&application::CLUSTER_ID, "the application shares a cluster");
+        } else if fields.node_of(&application::CLUSTER_ID).is_some() {
+            let error = fields.error(&application::CLUSTER_ID, "the application shares a cluster");
             return Err(error.hint("set `id` in its [[cluster]] instead"));
         }
         all.push(Application { name, id, line, ..application });
-        tables.push(own);
+        tables.push(fields);
     }
     if all.is_empty() {
         return Err(estate.no_tables(&top::APPLICATION));
     }
     location::assign(&mut all, &tables)?;
 
-    all.sort_by_key(|own| (own.targets.limit(Measure::Rto, FailureClass::Site), own.name.clone()));
+    all.sort_by_key(|application| {
+        let site_rto = application.targets.limit(Measure::Rto, FailureClass::Site);
+        (site_rto, application.name.clone())
+    });
     let mut stems = BTreeSet::new();
-    for (at, application) in all.iter_mut().enumerate() {
+    for (index, application) in all.iter_mut().enumerate() {
         application.file_stem = file_stem(&application.name, &mut stems);
-        clusters[application.cluster].tenants.push(at);
+        clusters[application.cluster].tenants.push(index);
     }
     Ok(all)
 }
 
 /// The application's cluster, and those of its systems that the application uses.
-fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize, Systems)> {
-    let Some(node) = own.node_of(&application::CLUSTER) else {
-        let systems = own.get(&application::USES)?;
+fn placement(fields: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize, Systems)> {
+    let Some(node) = fields.node_of(&application::CLUSTER) else {
+        let systems = fields.get(&application::USES)?;
         clusters.push(EstateCluster { systems, ..EstateCluster::default() });
         return Ok((clusters.len() - 1, systems));
     };
@@ -146,11 +152,11 @@ fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize,
     let index = values::position(node, "cluster", names)?;
 
     let offered = clusters[index].systems;
-    let used = own.optional(&application::USES)?.unwrap_or(offered);
+    let used = fields.optional(&application::USES)?.unwrap_or(offered);
     if !offered.includes(used) {
         let lacking = used.names().filter(|name| offered.names().all(|other| other != *name));
         let lacking = Vec::from_iter(lacking).join(", ");
-        let error = own.error(&application::USES, format!("its cluster does not run {lacking}"));
+        let error = fields.error(&application::USES, format!("its cluster does not run {lacking}"));
         return Err(error.hint("add that to the cluster's `uses`, or remove it here"));
     }
     Ok((index, used))
@@ -158,28 +164,29 @@ fn placement(own: Fields<'_>, clusters: &mut Vec<EstateCluster>) -> Read<(usize,
 
 /// An application without its name, ID, line and location.
 fn read_application(
-    own: Fields<'_>,
+    fields: Fields<'_>,
     estate: Fields<'_>,
     sites: &[Site],
     clusters: &mut Vec<EstateCluster>,
 ) -> Read<Application> {
-    let (cluster, systems) = placement(own, clusters)?;
-    let data_tb = own.get(&application::DATA)?;
-    let daily_change_tb = daily_change_tb(own.required_node(&application::DAILY_CHANGE)?, data_tb)?;
+    let (cluster, systems) = placement(fields, clusters)?;
+    let data_tb = fields.get(&application::DATA)?;
+    let daily_change_tb =
+        daily_change_tb(fields.required_node(&application::DAILY_CHANGE)?, data_tb)?;
 
-    let protections = own.optional(&application::PROTECTION)?.unwrap_or(Protection::ALL.into());
-    let today = match own.node_of(&application::TODAY) {
+    let protections = fields.optional(&application::PROTECTION)?.unwrap_or(Protection::ALL.into());
+    let today = match fields.node_of(&application::TODAY) {
         Some(node) => Today::read(node, sites, systems, &protections)?,
         None => Today::default(),
     };
-    let shares = DataShares::read(own, systems, data_tb)?;
+    let shares = DataShares::read(fields, systems, data_tb)?;
 
     // These fields have a default for the whole estate. Only HDFS has erasure coding.
-    let storage_factor = own.optional(&application::STORAGE_FACTOR)?;
+    let storage_factor = fields.optional(&application::STORAGE_FACTOR)?;
     let storage_factor = storage_factor
         .or(estate.optional(&top::STORAGE_FACTOR)?.filter(|_| systems.has_namenodes()));
-    let capacity = own.optional(&application::CAPACITY)?.unwrap_or(estate.get(&top::CAPACITY)?);
-    let retention = own.optional(&application::RETENTION)?.or(estate.optional(&top::RETENTION)?);
+    let capacity = fields.optional(&application::CAPACITY)?.unwrap_or(estate.get(&top::CAPACITY)?);
+    let retention = fields.optional(&application::RETENTION)?.or(estate.optional(&top::RETENTION)?);
 
     Ok(Application {
         name: String::new(),
@@ -195,7 +202,7 @@ fn read_application(
         capacity_after_failover: capacity,
         retention: retention.unwrap_or_default(),
         protections,
-        targets: targets(own, estate)?,
+        targets: targets(fields, estate)?,
         today,
         production_gap: None,
         is_production_tested: false,
@@ -204,6 +211,8 @@ fn read_application(
     })
 }
 
+const DAILY_CHANGE_MAX_TB: f64 = 100_000.0;
+
 fn daily_change_tb(node: &Node, data_tb: f64) -> Read<f64> {
     let parse = |text: &str| {
         let text = text.trim().trim_end_matches("/day").trim_end_matches("/d");
@@ -211,7 +220,7 @@ fn daily_change_tb(node: &Node, data_tb: f64) -> Read<f64> {
         units::size_tb(text).or(share).or((text == "0").then_some(0.0))
     };
     let what = "up to 100 PB with its unit, such as \"1 TB\", or a share such as \"2%\"";
-    quantity(node, parse, 0.0..=1e5, what)
+    quantity(node, parse, 0.0..=DAILY_CHANGE_MAX_TB, what)
 }
 
 pub(super) fn systems(node: &Node) -> Read<Systems> {
@@ -234,9 +243,11 @@ pub(super) fn systems(node: &Node) -> Read<Systems> {
         }
     }
 
-    let names = names.join(", ");
-    let systems = Some(Systems::from_iter(found)).filter(|systems| !systems.is_empty());
-    systems.ok_or_else(|| expected(node, &format!("at least one of {names}")))
+    let systems = Systems::from_iter(found);
+    if systems.is_empty() {
+        return Err(expected(node, &format!("at least one of {}", names.join(", "))));
+    }
+    Ok(systems)
 }
 
 pub(super) fn protections(node: &Node) -> Read<Vec<Protection>> {
@@ -255,14 +266,14 @@ pub(super) fn protections(node: &Node) -> Read<Vec<Protection>> {
 /// A limit of `None` is no limit.
 type Limit = Option<SimDuration>;
 
-fn targets(own: Fields<'_>, estate: Fields<'_>) -> Read<Targets> {
-    let by_class = own.table(&application::TARGETS, &classes::TABLE)?;
+fn targets(fields: Fields<'_>, estate: Fields<'_>) -> Read<Targets> {
+    let by_class = fields.table(&application::TARGETS, &classes::TABLE)?;
     let mut targets = Targets::default();
     for (measure, general_key, class_key) in [
         (Measure::Rto, &application::RTO, &target::RTO),
         (Measure::Rpo, &application::RPO, &target::RPO),
     ] {
-        let general = own.get(general_key)?;
+        let general = fields.get(general_key)?;
         for &class in ClassTargets::CLASSES {
             let mut stated = class_limit(by_class, class, class_key)?;
             // To its users, an isolated site is as absent as a lost one.
@@ -273,7 +284,7 @@ fn targets(own: Fields<'_>, estate: Fields<'_>) -> Read<Targets> {
         }
     }
 
-    targets.set(Target::WRITE_LATENCY, own.optional(&application::WRITE_LATENCY)?.flatten());
+    targets.set(Target::WRITE_LATENCY, fields.optional(&application::WRITE_LATENCY)?.flatten());
     targets.set(Target::FIRST_COPY, estate.get(&top::FIRST_COPY)?);
     Ok(targets)
 }

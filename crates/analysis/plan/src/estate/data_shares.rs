@@ -30,36 +30,59 @@ pub(crate) struct DataShares {
 
 impl DataShares {
     /// What `data_in` leaves goes to the costliest system that it does not name.
-    pub(super) fn read(own: Fields<'_>, systems: Systems, data_tb: f64) -> Read<DataShares> {
-        let table = own.table(&application::DATA_IN, &data_in::TABLE)?;
-        let mut shares = [None; STORES.len()];
-        for ((system, key), share) in STORES.into_iter().zip(&mut shares) {
-            let Some(node) = table.node_of(key) else { continue };
-            if !systems.has(system) {
-                let error = table.error(key, format!("it does not use {}", key.field.name));
-                return Err(error.hint("add that to its `uses`, or remove it here"));
-            }
-            *share = Some(stated_share(node, data_tb)?);
-        }
+    pub(super) fn read(fields: Fields<'_>, systems: Systems, data_tb: f64) -> Read<DataShares> {
+        let stated = stated_shares(fields, systems, data_tb)?;
+        let are_stated = fields.node_of(&application::DATA_IN).is_some();
+        let rest = 1.0 - stated.iter().map(|stated| stated.share).sum::<f64>();
 
-        let are_stated = own.node_of(&application::DATA_IN).is_some();
-        let rest = 1.0 - shares.iter().flatten().sum::<f64>();
-        let mut stores = STORES.iter().zip(&mut shares);
-        let open = stores.find(|((system, _), share)| share.is_none() && systems.has(*system));
-        if are_stated && (rest < -TOLERANCE || TOLERANCE < rest && open.is_none()) {
+        let share_in = |system| stated.iter().find(|stated| stated.system == system);
+        let mut stores = STORES.into_iter().map(|(system, _key)| system);
+        let costliest_unnamed =
+            stores.find(|system| systems.has(*system) && share_in(*system).is_none());
+
+        let exceeds_whole = rest < -TOLERANCE;
+        let has_unassigned_rest = rest > TOLERANCE && costliest_unnamed.is_none();
+        if are_stated && (exceeds_whole || has_unassigned_rest) {
             let message = format!("these add up to {:.0}% of its `data`", 100.0 * (1.0 - rest));
-            return Err(own.error(&application::DATA_IN, message).hint("make them add up to 100%"));
-        }
-        if let Some((_, share)) = open {
-            *share = Some(rest.max(0.0));
+            let error = fields.error(&application::DATA_IN, message);
+            return Err(error.hint("make them add up to 100%"));
         }
 
-        let [kudu, hbase, _, kafka] = shares.map(|share| share.unwrap_or(0.0));
-        Ok(DataShares { kudu, hbase, kafka, are_stated })
+        let share_of = |system| match share_in(system) {
+            Some(stated) => stated.share,
+            None if costliest_unnamed == Some(system) => rest.max(0.0),
+            None => 0.0,
+        };
+        Ok(DataShares {
+            kudu: share_of(System::Kudu),
+            hbase: share_of(System::Hbase),
+            kafka: share_of(System::Kafka),
+            are_stated,
+        })
     }
 }
 
-fn stated_share(node: &Node, data_tb: f64) -> Read<f64> {
+/// One entry of `data_in`.
+struct StatedShare {
+    system: System,
+    share: f64,
+}
+
+fn stated_shares(fields: Fields<'_>, systems: Systems, data_tb: f64) -> Read<Vec<StatedShare>> {
+    let table = fields.table(&application::DATA_IN, &data_in::TABLE)?;
+    let mut stated = Vec::new();
+    for (system, key) in STORES {
+        let Some(node) = table.node_of(key) else { continue };
+        if !systems.has(system) {
+            let error = table.error(key, format!("it does not use {}", key.field.name));
+            return Err(error.hint("add that to its `uses`, or remove it here"));
+        }
+        stated.push(StatedShare { system, share: share_of_data(node, data_tb)? });
+    }
+    Ok(stated)
+}
+
+fn share_of_data(node: &Node, data_tb: f64) -> Read<f64> {
     let parse = |text: &str| {
         let of_size = units::size_tb(text).map(|tb| tb / data_tb);
         of_size.or(units::percentage(text)).or((text == "0").then_some(0.0))
