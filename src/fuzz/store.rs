@@ -162,7 +162,7 @@ impl FuzzTarget {
         let page = serialize::FindingFile {
             about: &about,
             head: &head,
-            has_injected_bugs: has_injected_bugs,
+            has_injected_bugs,
             faults: &faults,
             finding,
         };
