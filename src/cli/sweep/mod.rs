@@ -177,7 +177,7 @@ impl SweepArgs {
         let mut comparison = Comparison::of(grid.plan.clone(), replications);
         for (scenario, records) in grid.scenarios.iter().zip(&mut comparison.records) {
             let model = recovery_model(scenario, registry);
-            records.iter_mut().for_each(|record| model.restore_limits(record));
+            records.iter_mut().for_each(|record| model.mark_limits_again(record));
         }
         self.report(&grid, &comparison, registry)
     }

@@ -15,42 +15,59 @@ pub(crate) struct MissingFile {
     pub(crate) file: StaticPhrase,
 }
 
-/// The roles whose servers can differ in a setting that decides a failover, their file, and
-/// what to ask for.
-const OWN_FILES: [(&str, &str, StaticPhrase); 6] = [
-    (
-        "namenode",
-        "hdfs-site.xml",
-        StaticPhrase::new("each NameNode's hdfs-site.xml", "每台 NameNode 的 hdfs-site.xml"),
-    ),
-    (
-        "zookeeper",
-        "zoo.cfg",
-        StaticPhrase::new("each ZooKeeper server's zoo.cfg", "每台 ZooKeeper 服务器的 zoo.cfg"),
-    ),
-    (
-        "resourcemanager",
-        "yarn-site.xml",
-        StaticPhrase::new(
+/// A file in which the servers of a role can differ in a setting that decides a failover.
+struct FilePerServer {
+    role: &'static str,
+    name: &'static str,
+    ask_for: StaticPhrase,
+}
+
+const FILES_PER_SERVER: [FilePerServer; 6] = [
+    FilePerServer {
+        role: "namenode",
+        name: "hdfs-site.xml",
+        ask_for: StaticPhrase::new(
+            "each NameNode's hdfs-site.xml",
+            "每台 NameNode 的 hdfs-site.xml",
+        ),
+    },
+    FilePerServer {
+        role: "zookeeper",
+        name: "zoo.cfg",
+        ask_for: StaticPhrase::new(
+            "each ZooKeeper server's zoo.cfg",
+            "每台 ZooKeeper 服务器的 zoo.cfg",
+        ),
+    },
+    FilePerServer {
+        role: "resourcemanager",
+        name: "yarn-site.xml",
+        ask_for: StaticPhrase::new(
             "each ResourceManager's yarn-site.xml",
             "每台 ResourceManager 的 yarn-site.xml",
         ),
-    ),
-    (
-        "kafka-broker",
-        "server.properties",
-        StaticPhrase::new("each broker's server.properties", "每台 Broker 的 server.properties"),
-    ),
-    (
-        "database",
-        "my.cnf",
-        StaticPhrase::new("each database server's my.cnf", "每台数据库服务器的 my.cnf"),
-    ),
-    (
-        "database",
-        "patroni.yml",
-        StaticPhrase::new("each database server's patroni.yml", "每台数据库服务器的 patroni.yml"),
-    ),
+    },
+    FilePerServer {
+        role: "kafka-broker",
+        name: "server.properties",
+        ask_for: StaticPhrase::new(
+            "each broker's server.properties",
+            "每台 Broker 的 server.properties",
+        ),
+    },
+    FilePerServer {
+        role: "database",
+        name: "my.cnf",
+        ask_for: StaticPhrase::new("each database server's my.cnf", "每台数据库服务器的 my.cnf"),
+    },
+    FilePerServer {
+        role: "database",
+        name: "patroni.yml",
+        ask_for: StaticPhrase::new(
+            "each database server's patroni.yml",
+            "每台数据库服务器的 patroni.yml",
+        ),
+    },
 ];
 
 pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile> {
@@ -70,11 +87,12 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
     let url = design.first_of(&["javax.jdo.option.ConnectionURL"]);
     let is_mysql = |url: &RawSetting| url.value.contains("mysql") || url.value.contains("mariadb");
     // hadr reads no file of another product that runs alone, such as Derby or Oracle.
-    let has_database = 1 < count("database") || runs("database") && url.is_some_and(is_mysql);
+    let has_database = count("database") > 1 || (runs("database") && url.is_some_and(is_mysql));
 
+    // Each row has whether the file is missing, how that shows, and what to ask for.
     let files = [
         (
-            design.origin == Origin::Client || uses_hdfs && !runs("namenode"),
+            design.origin == Origin::Client || (uses_hdfs && !runs("namenode")),
             StaticPhrase::new(
                 "no file gives the NameNodes' settings",
                 "没有文件给出 NameNode 的配置",
@@ -113,14 +131,14 @@ pub(crate) fn find(design: &Design<'_>, import: &PathImport) -> Vec<MissingFile>
             StaticPhrase::new("a Kudu master's flag file", "一个 Kudu Master 的启动选项文件"),
         ),
     ];
-    let copies = OWN_FILES.map(|(role, file, remedy)| {
+    let copies = FILES_PER_SERVER.map(|FilePerServer { role, name, ask_for }| {
         (
-            lacks_one_copy(import, role, file),
+            lacks_one_copy(import, role, name),
             StaticPhrase::new(
                 "only some servers' files were found",
                 "只找到了部分服务器的配置文件",
             ),
-            remedy,
+            ask_for,
         )
     });
     let missing = files.into_iter().chain(copies).filter(|(is_missing, ..)| *is_missing);
@@ -151,13 +169,16 @@ fn lacks_one_copy(import: &PathImport, role: &str, file: &str) -> bool {
     let paths = Vec::from_iter(import.used.iter().chain(skipped));
     let has_file = |server: &SimulatedServer, name: &str| {
         let mut parts = paths.iter().filter_map(|path| path.rsplit_once('/'));
-        parts.any(|(folders, own)| {
-            own.ends_with(name) && folders.split('/').any(|folder| same_host(folder, &server.host))
+        parts.any(|(folders, file_name)| {
+            file_name.ends_with(name)
+                && folders.split('/').any(|folder| same_host(folder, &server.host))
         })
     };
+    let has_folder = |server: &SimulatedServer| has_file(server, "");
+
     let servers = import.coverage.inventory.servers.iter().filter(|server| server.role == role);
     let servers = Vec::from_iter(servers);
-    let with_folder = servers.iter().filter(|server| has_file(server, "")).count();
+    let with_folder = servers.iter().filter(|server| has_folder(server)).count();
     let with_file = servers.iter().filter(|server| has_file(server, file)).count();
-    1 < with_folder && 0 < with_file && with_file < servers.len()
+    with_folder > 1 && (1..servers.len()).contains(&with_file)
 }

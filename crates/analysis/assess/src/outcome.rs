@@ -42,8 +42,10 @@ pub struct Observed {
     pub slow_until_repair: BTreeMap<String, Seconds>,
     /// The services that are still down, and not only slow, at the end of some run.
     pub down_until_repair: BTreeSet<String>,
-    /// Those of them that are no probe, but a use such as `new Kafka producers`, with their labels.
+    /// The labels of what clients cannot do although no probe shows it, such as `new Kafka
+    /// producers`. The module `sole_servers` adds these after the runs.
     pub stopped_uses: BTreeMap<String, Phrase>,
+    /// What the services that stay down are waiting for.
     pub waiting_for: BTreeSet<String>,
     pub split_brain_measured: bool,
     pub stale_reads_measured: bool,
@@ -52,22 +54,28 @@ pub struct Observed {
 }
 
 impl Observed {
+    /// Outages come only from the runs in which the fault struck. Any run can violate a property.
     fn of(records: &[Record], slowest_service: &str) -> Observed {
-        let levels = || counted_runs(records).flat_map(|record| &record.evidence.services);
-        let of_slowest = levels().filter(|(name, _)| *name == slowest_service);
+        let service_levels = || counted_runs(records).flat_map(|record| &record.evidence.services);
+        let of_slowest = service_levels().filter(|(name, _)| *name == slowest_service);
         let interruptions = Vec::from_iter(of_slowest.flat_map(|(_, level)| &level.interruptions));
         let partial_outage = !interruptions.is_empty()
             && interruptions.iter().all(|interruption| interruption.is_partial);
 
         let violations = records.iter().flat_map(|record| &record.violations);
         Observed {
-            interruptions: levels().map(|(_, level)| level.interruptions.len()).max().unwrap_or(0),
+            interruptions: service_levels()
+                .map(|(_, level)| level.interruptions.len())
+                .max()
+                .unwrap_or(0),
             partial_outage,
             degradation: Degraded::of(records),
             slow_until_repair: slow_until_repair(records),
             down_until_repair: counted_runs(records).flat_map(down_until_repair).collect(),
             stopped_uses: BTreeMap::new(),
-            waiting_for: levels().flat_map(|(_, level)| level.waiting_for.clone()).collect(),
+            waiting_for: service_levels()
+                .flat_map(|(_, level)| level.waiting_for.clone())
+                .collect(),
             split_brain_measured: records.iter().any(|record| !record.split_brain.is_empty()),
             stale_reads_measured: records.iter().any(Record::measures_stale_reads),
             violated: violations.map(|violation| violation.property).collect(),
@@ -86,7 +94,9 @@ fn why_not_measured(records: &[Record], figures: &CellFigures) -> Option<Phrase>
             "{name} 即使没有故障也不可用"
         ));
     }
-    if !figures.services.is_empty() {
+
+    let has_measured_service = !figures.services.is_empty();
+    if has_measured_service {
         return None;
     }
 

@@ -52,23 +52,27 @@ pub fn gaps(
     let unused_count = unused.len();
     let cluster = Cluster::probing_all_but(unused, inspection, &evaluator.registry)?;
 
-    let missing = undescribed(&cluster, systems, &used);
-    let is_complete = missing.is_empty();
-    let incomplete = (!is_complete).then_some(Gap::Undescribed { systems: missing });
+    let undescribed_systems = undescribed(&cluster, systems, &used);
+    let is_complete = undescribed_systems.is_empty();
+    let undescribed_gap =
+        (!is_complete).then_some(Gap::Undescribed { systems: undescribed_systems });
     // Without a service or a target, there is nothing to simulate.
-    let Some(targets) = all_targets.first().copied().filter(|_| !used.is_empty()) else {
-        return Ok(Judgement { gaps: vec![incomplete; all_targets.len()], ..Judgement::default() });
-    };
+    if used.is_empty() || all_targets.is_empty() {
+        let gaps = vec![undescribed_gap; all_targets.len()];
+        return Ok(Judgement { gaps, ..Judgement::default() });
+    }
 
-    // The runs serve all targets, so none of them may end the sampling early.
-    let simulator = &Simulator { evaluator, targets, seeds, may_stop_early: false };
+    // One set of runs serves all targets, so none of them may end the sampling early. The first
+    // targets then only supply the level and the confidence.
+    let first_targets = all_targets[0];
+    let simulator = &Simulator { evaluator, targets: first_targets, seeds, may_stop_early: false };
     let cluster = cluster.without_broken_services(simulator)?;
     let (failures, outcomes) = cluster.measure("testing today's cluster", simulator)?;
 
     let coverage = inspection.source.coverage();
-    // The unused services count as broken too.
+    // `probing_all_but` has listed the unused services as broken, so only further ones count.
     let has_broken_service = cluster.broken_services.len() > unused_count;
-    let is_partial = has_broken_service || !undecided::of_input(&coverage).is_empty();
+    let has_untested_parts = has_broken_service || !undecided::of_input(&coverage).is_empty();
 
     let mut findings = inspection.report.findings.iter();
     let critical = findings.find(|finding| finding.rule.severity == Severity::Critical);
@@ -77,7 +81,8 @@ pub fn gaps(
     let mut variants = Variants::of(&cluster, simulator);
     let mut gaps = Vec::new();
     for targets in all_targets {
-        // A plan claims nothing about single points of failure that meet the targets.
+        // A plan does not claim that there is no single point of failure. With `false`, the
+        // guesses that could hide one would become doubts.
         let answer = Answer { outcomes: &outcomes, has_single_point: true, targets: *targets };
         let doubts = variants.doubts(&answer)?;
         let miss = certain_miss(&failures, &answer, &doubts, &variants);
@@ -86,10 +91,10 @@ pub fn gaps(
 
         // A definite gap comes first, and then the one that is easiest to settle.
         let definite = miss.or_else(|| critical.clone());
-        let open = incomplete.clone().or(doubt.map(unknown));
-        gaps.push(definite.or(open).or_else(|| untested(&answer, &coverage, is_partial)));
+        let open = undescribed_gap.clone().or(doubt.map(unknown));
+        gaps.push(definite.or(open).or_else(|| untested(&answer, &coverage, has_untested_parts)));
     }
-    Ok(Judgement { gaps, is_complete, tested: tested(&failures, &outcomes, &targets) })
+    Ok(Judgement { gaps, is_complete, tested: tested(&failures, &outcomes, &first_targets) })
 }
 
 /// The worst miss that no guess could undo.
@@ -117,7 +122,7 @@ fn certain_miss(
 fn untested(
     Answer { outcomes, targets, .. }: &Answer<'_>,
     coverage: &Coverage,
-    is_partial: bool,
+    has_untested_parts: bool,
 ) -> Option<Gap> {
     let is_tested = |class| outcomes.iter().any(|outcome| outcome.class == class);
     let untested_class = targets.named_classes().find(|class| !is_tested(*class));
@@ -128,7 +133,7 @@ fn untested(
     let placement = coverage.inventory.guesses.iter().find(|guess| guess.role.is_none());
     let racks = placement.filter(|_| untested_class == Some(FailureClass::Rack));
     let line = racks.map(|guess| guess.line.clone());
-    (is_partial || untested_class.is_some() || has_unknown)
+    (has_untested_parts || untested_class.is_some() || has_unknown)
         .then_some(Gap::Unknown { line, file: None })
 }
 

@@ -178,52 +178,59 @@ impl RecoveryModel {
     /// and with the per-run objectives that are missed or undecided as a result.
     pub fn reported(&self, run: &Record, objectives: &Objectives) -> Record {
         let mut reported = run.clone();
-        let mut assumed_lag = None;
+        let mut lag_limit = None;
         for (index, service) in run.services.iter().enumerate() {
             let computed =
                 ByLevel::from_fn(|level| self.computed(run, run.measurement(service, level)));
-            let (lengthened, level) = self.reported_service(run, &computed);
+            let (lengthened, service_level) = self.reported_service(run, &computed);
             reported.services[index] = lengthened;
-            reported.evidence.services.extend(level.map(|level| (service.name.clone(), level)));
+            if let Some(service_level) = service_level {
+                reported.evidence.services.insert(service.name.clone(), service_level);
+            }
 
             let Computed { unaided, restored, .. } = computed.full_recovery;
-            assumed_lag = assumed_lag.or_else(|| unaided?.assumed_lag());
+            // The limit is the same for all services, so the first one stands for them.
+            lag_limit = lag_limit.or_else(|| unaided?.assumed_lag());
             if let Some(restored) = restored {
                 self.report_damage(&mut reported, service, &restored);
             }
         }
 
-        let (missed_before, _) = objectives.of_run(run);
-        let (missed, _) = objectives.of_run(&reported);
+        // The longer figures can miss other objectives than the simulated ones did.
+        let (missed_before, _inconclusive) = objectives.of_run(run);
+        let (missed, _inconclusive) = objectives.of_run(&reported);
         if missed != missed_before {
             reported.violations.retain(|violation| !missed_before.contains(violation));
             reported.violations.extend(missed);
         }
-        self.apply_limits(&mut reported, assumed_lag, objectives);
+        self.apply_limits(&mut reported, lag_limit, objectives);
         reported
     }
 
-    /// Marks a [reported](Self::reported) run with its limits again, since a shard omits them.
-    pub fn restore_limits(&self, reported: &mut Record) {
+    /// Notes again what the models may hide in a [reported](Self::reported) run, since a shard
+    /// does not store that.
+    pub fn mark_limits_again(&self, reported: &mut Record) {
         if self.limits.is_none() {
             return;
         }
 
-        // The reported RPO includes an assumed lag, which shows only when it is computed anew.
+        // An RPO within the assumed lag of a stream may consist of that lag alone. The estimate
+        // names it as a phase only if the simulated loss is zero, so it is taken out first.
         let mut without_lag = reported.clone();
         let services = without_lag.services.iter_mut();
         for loss in services.filter_map(|service| service.measure.loss.as_mut()) {
-            if loss.rpo.is_some_and(|rpo| rpo + loss.later <= STREAM_LAG) {
+            let whole_loss = loss.rpo.map(|before_fault| before_fault + loss.later);
+            if whole_loss.is_some_and(|span| span <= STREAM_LAG) {
                 loss.rpo = Some(SimDuration::ZERO);
             }
         }
-        let assumed_lag = without_lag.services.iter().find_map(|service| {
+        let lag_limit = without_lag.services.iter().find_map(|service| {
             let measured = without_lag.measurement(service, RtoLevel::FullRecovery);
             self.computed(&without_lag, measured).unaided?.assumed_lag()
         });
 
         self.mark_limits(reported);
-        reported.evidence.undecided.extend(assumed_lag);
+        reported.evidence.undecided.extend(lag_limit);
     }
 
     /// The [reported](Self::reported) form of a single run, in which the objectives on statistics

@@ -146,7 +146,7 @@ fn confidence(
     let mut sentences = Vec::new();
     if let Some(chosen) = design.and_then(|design| verdict_of(answer, design)) {
         let rule = rule(assessment.targets.confidence);
-        let open = chosen.unconfirmed.iter().filter(|miss| counts(answer, miss.class));
+        let open = chosen.unconfirmed.iter().filter(|miss| choice_covers(answer, miss.class));
         sentences.push(match open.map(|miss| miss.runs).min() {
             Some(runs) => say("provisional", &[("runs", &wording::runs(runs)), ("rule", &rule)]),
             None if contenders.is_empty() => say("firm", &[("rule", &rule)]),
@@ -188,7 +188,9 @@ struct Outliers<'a> {
 fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<Phrase> {
     let mut candidates = Vec::new();
     for cell in assessment.cells_of(design) {
-        let Some(class) = cell.class.filter(|class| counts(answer, *class)) else { continue };
+        let Some(class) = cell.class.filter(|class| choice_covers(answer, *class)) else {
+            continue;
+        };
         let samples = &cell.judged().samples;
         for (measure, sample, target) in [
             ("RTO", &samples.rto, Targets::rto(&assessment.targets, class)),
@@ -215,9 +217,11 @@ fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<Ph
     ))
 }
 
-/// Whether the choice that the answer names is made for `class`.
-fn counts(answer: &Answer, class: FailureClass) -> bool {
-    answer.for_other_classes.is_none() || !answer.beyond_restore.contains(&class)
+/// If no design can restore the data in time after some classes of failure, the answer chooses a
+/// design for the other classes only.
+fn choice_covers(answer: &Answer, class: FailureClass) -> bool {
+    let is_left_out = answer.for_other_classes.is_some() && answer.beyond_restore.contains(&class);
+    !is_left_out
 }
 
 /// Why a contender is neither chosen nor ruled out.
@@ -228,11 +232,11 @@ fn doubt(answer: &Answer, design: &DesignVerdict) -> Phrase {
 
     // An unknown result counts in any class, since the design may meet the target there.
     let open = design.misses.iter().chain(&design.unconfirmed);
-    let open =
-        open.filter(|miss| counts(answer, miss.class) || miss.verdict == TargetVerdict::Unknown);
-    let Some(miss) = open.max_by_key(|miss| (miss.verdict, miss.runs_over)) else {
-        return say("doubt-costs", &[]);
-    };
+    let open = open
+        .filter(|miss| choice_covers(answer, miss.class) || miss.verdict == TargetVerdict::Unknown);
+    // A miss outranks an unknown result, which outranks a provisional pass.
+    let most_serious = open.max_by_key(|miss| (miss.verdict, miss.runs_over));
+    let Some(miss) = most_serious else { return say("doubt-costs", &[]) };
 
     let disaster = miss.disaster.as_deref().map(|name| named("disaster.", name));
     if miss.verdict == TargetVerdict::Unknown {
