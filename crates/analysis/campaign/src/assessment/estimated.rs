@@ -180,7 +180,8 @@ impl<'a> Estimated<'a> {
         samples
     }
 
-    /// A run with an unknown figure or a permanent loss always counts, since it decides a verdict.
+    /// Omits the [outpaced](Run::is_outpaced) runs. One with an unknown figure or a permanent loss
+    /// still counts, since it decides a verdict.
     fn sampled_runs(&self) -> impl Iterator<Item = &Run<'a>> {
         let has_values = |estimate: &Estimate| estimate.rto.s.is_some() && estimate.rpo.s.is_some();
         self.runs

@@ -266,7 +266,10 @@ impl CellFigures {
     }
 
     /// Adds an outage that the simulation cannot show. In every run, it keeps `services` down until
-    /// the end of `repair`.
+    /// the end of `repair`. Only `hadr assess` adds one, so other commands' figures stay.
+    ///
+    /// # Panics
+    /// Panics if `services` is empty.
     pub fn add_outage(&mut self, services: &[String], repair: &LabelledPhase) {
         let rto = Figure::value(repair.s.0);
         for times in [&mut self.headline, &mut self.full_recovery] {

@@ -296,7 +296,9 @@ impl Sample {
 
 /// Why the run cannot show all that happened to a service, if it cannot.
 fn missing_evidence(record: &Record, measured: &Measurement<'_>) -> Option<Phrase> {
-    let is_idle = measured.measure.acked == 0 && !measured.measure.rto.censored();
+    // A service that is down to the end serves nothing either, but that is a result.
+    let is_still_down = measured.measure.rto.censored();
+    let is_idle = measured.measure.acked == 0 && !is_still_down;
     let idle = || {
         let name = measured.service.mention();
         phrase!("{name} served no request", "{name}没有完成任何请求", name)
@@ -334,6 +336,7 @@ impl Samples {
         self.rto.runs.push(Observation::NONE);
         self.rpo.runs.push(Observation::NONE);
 
+        // A phase that was computed, such as a repair or a restore, is an operator's work.
         let has_operator = services.iter().any(|(_, estimate)| estimate.has_computed_phase());
         for (measured, estimate) in services {
             self.add_service(record, measured, estimate, has_operator);

@@ -18,7 +18,7 @@ const STORES: [(System, &Key<Unparsed>); 4] = [
 /// Sizes such as 33.3 TB of 100 TB are meant to add up.
 const TOLERANCE: f64 = 0.005;
 
-/// The rest is in files.
+/// The fraction of the data in each store, from 0 to 1. The rest is in files.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DataShares {
     pub(crate) kudu: f64,
