@@ -208,7 +208,7 @@ fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<Ph
     Some(say(
         "outliers",
         &[
-            ("disaster", &named("disaster.", most.disaster)),
+            ("disaster", &wording::disaster(most.disaster)),
             ("over", &number(most.runs_over)),
             ("runs", &number(most.runs)),
             ("measure", &Phrase::verbatim(most.measure)),
@@ -238,7 +238,7 @@ fn doubt(answer: &Answer, design: &DesignVerdict) -> Phrase {
     let most_serious = open.max_by_key(|miss| (miss.verdict, miss.runs_over));
     let Some(miss) = most_serious else { return say("doubt-costs", &[]) };
 
-    let disaster = miss.disaster.as_deref().map(|name| named("disaster.", name));
+    let disaster = miss.disaster.as_deref().map(wording::disaster);
     if miss.verdict == TargetVerdict::Unknown {
         let failure = disaster.unwrap_or_else(|| wording::class(miss.class));
         say("doubt-no-result", &[("name", &failure)])
@@ -273,7 +273,7 @@ pub(super) fn divergence(assessment: &Assessment, answer: &Answer) -> Option<Phr
         "diverges",
         &[
             ("design", &wording::design(name)),
-            ("disaster", &named("disaster.", &risk.disaster)),
+            ("disaster", &wording::disaster(&risk.disaster)),
             ("runs", &number(risk.runs)),
             ("of", &number(risk.of)),
             ("advice", &advice),

@@ -21,6 +21,12 @@ pub(super) fn design(name: &str) -> Phrase {
     Phrase::new(name, say("design-name", &[("name", &named("design.", name))]).chinese)
 }
 
+/// Without a disaster file, a design's own faults are compared, under a name that fits no sentence.
+pub(super) fn disaster(name: &str) -> Phrase {
+    let known = named("disaster.", name);
+    if name == "as it is" { Phrase::new("its own faults", known.chinese) } else { known }
+}
+
 pub(super) fn class(class: FailureClass) -> Phrase {
     named("class.", class.name())
 }
