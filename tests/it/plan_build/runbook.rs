@@ -111,6 +111,32 @@ fn scripts_and_commands_pass_shellcheck() {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
 }
 
+/// A stretched cluster still serves after the loss or isolation of one half.
+#[test]
+#[ignore = "run by .ci/long plans"]
+fn no_stretched_cluster_is_fenced_while_one_half_serves() {
+    let mut checked = 0;
+    for plan in selected_plans().chain([Planned::named("stretched-and-standby")]) {
+        let is_stretched = |cluster: &str| plan.groups(cluster).contains_key("site_partner");
+        let disasters = plan.files["runbook.md"].split("\n## ");
+        let disasters = disasters.filter(|text| text.starts_with("The production site is "));
+
+        for procedure in disasters.flat_map(|text| text.split("\n### ").skip(1)) {
+            let preface = procedure.split("\n#### ").next().unwrap();
+            let is_fenced = |cluster: &str| {
+                let uses_cluster = |line: &&str| line.starts_with(&format!("{cluster}/"));
+                let mut commands = procedure.lines().filter(uses_cluster);
+                commands.any(|line| line.contains("bin/fence") || line.contains("bin/close-site"))
+            };
+            if plan.clusters().any(|cluster| is_stretched(cluster) && is_fenced(cluster)) {
+                assert!(preface.contains("only if both halves"), "{}: {preface}", plan.name);
+                checked += 1;
+            }
+        }
+    }
+    assert!(checked >= 2, "both the loss and the isolation of a site are checked");
+}
+
 #[test]
 #[ignore = "run by .ci/long plans"]
 fn each_cluster_names_the_versions_that_were_simulated() {
