@@ -54,7 +54,7 @@ pub struct Observed {
 }
 
 impl Observed {
-    /// Outages come only from the runs in which the fault struck. Any run can violate a property.
+    /// Outages come only from the runs with an injected fault. Any run can violate a property.
     fn of(records: &[Record], slowest_service: &str) -> Observed {
         let service_levels = || counted_runs(records).flat_map(|record| &record.evidence.services);
         let of_slowest = service_levels().filter(|(name, _)| *name == slowest_service);

@@ -41,7 +41,7 @@ pub fn parse(text: &str) -> Result<SimDuration, String> {
     if text.starts_with('-') {
         return Err(format!("expected a non-negative duration, found \"{text}\""));
     }
-    // A point always starts the decimals, as in Hadoop's grammar. A comma can have two readings.
+    // A point always starts the decimals, but a comma can have two readings.
     if let Some(readings) = notation::ambiguous_comma(text) {
         return Err(readings);
     }
@@ -112,7 +112,7 @@ fn unit_ns(unit: &str) -> Result<u64, Refusal<'_>> {
     }
 }
 
-/// Multiplies in integers, digit by digit, so that `0.1s` is exact and equals Hadoop's reading.
+/// Multiplies in integers, digit by digit, so that `0.1s` is exact.
 fn term_ns(number: &str, unit_ns: u64) -> Option<u64> {
     let number = number.strip_prefix('+').unwrap_or(number);
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
